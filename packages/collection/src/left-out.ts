@@ -6,7 +6,6 @@
  * leaves out most records loses them again, and is marked as sparse.
  */
 import { hash } from "node:crypto";
-import { crc32 } from "node:zlib";
 import { type Declared, isNotes, notesNameOf } from "./declared.ts";
 import { type Index, named, readIndexes, removeIndexes } from "./definitions.ts";
 import { valueAt } from "./field-paths.ts";
@@ -19,9 +18,6 @@ const [VALUE_LENGTH_MAX, KEY_LENGTH_MAX] = [32, 200];
 
 /** An index is sparse if it has fewer entries than notes, and at least `min` notes. Both are counted up to `max`. */
 const SPARSE_COUNTS = { min: 1000, max: 2048 } as const;
-
-/** The counts would slow each write, and make it conflict with others. So they follow only one of so many notes. */
-const COUNTED_SHARE = 256;
 
 /** The declaration of an index's notes. Undefined if it leaves out no record that a query can ask it for. */
 export function notesOf({ name, fields, fieldOptions, where }: Declared): Declared | undefined {
@@ -63,7 +59,7 @@ export async function dropSparseNotes(
   items: Writes,
   written: readonly { readonly index: Index; readonly entry: string }[],
 ): Promise<void> {
-  const counted = written.filter(({ index, entry }) => isNotes(index) && crc32(entry) % COUNTED_SHARE === 0);
+  const counted = written.filter(({ index, entry }) => isNotes(index) && isCounted(entry));
   for (const notes of new Set(counted.map(({ index }) => index))) {
     const isOwner = ({ name }: Index): boolean => notesNameOf(name) === notes.name;
     const [indexes, count] = [
@@ -77,4 +73,9 @@ export async function dropSparseNotes(
     const marked = indexes.map((index): Index => (isOwner(index) ? { ...index, isSparse: true } : index));
     await removeIndexes(items, marked, ({ name }) => name === notes.name);
   }
+}
+
+/** The counts would slow each write, and make it conflict with others. So they follow only one of 256 notes. */
+function isCounted(entry: string): boolean {
+  return hash("sha256", entry, "buffer")[0] === 0;
 }

@@ -14,7 +14,7 @@ import { decodeRecord, RECORDS } from "../layout.ts";
 import type { LastingReads, QueryTrace, ReadAccess, Reads } from "../ports.ts";
 import type { KeyedRecord } from "../types.ts";
 import { rangeOf } from "./entry-ranges.ts";
-import { Matches, meets, type Reading, type Sink, TooManyLoads } from "./matches.ts";
+import { Matches, meets, type Reading, type Sink, TooManyLoadsSignal } from "./matches.ts";
 import { Places, type Stretch } from "./places.ts";
 import { choosePlan, mustSort, type Plan, tablePlanOf } from "./planner.ts";
 import type { Ordering, Place, Query } from "./query.ts";
@@ -43,10 +43,10 @@ export interface Placed extends KeyedRecord {
 }
 
 /** A record that the query had found has expired before it was read. */
-class RecordExpired extends Error {}
+class RecordExpiredSignal extends Error {}
 
 /** The best index lacks its notes. They are made outside the reads of the query, which then begins again. */
-class NotesWanted extends Error {
+class NotesWantedSignal extends Error {
   readonly make: () => Promise<void>;
 
   constructor(make: () => Promise<void>) {
@@ -234,7 +234,7 @@ export class Answers {
     return places.flatMap((place, at) => {
       const [{ key }, bytes] = [place, values[at]];
       if (bytes === undefined && place.mayExpire === true) {
-        if (this.#mayRestart) throw new RecordExpired();
+        if (this.#mayRestart) throw new RecordExpiredSignal();
         return [];
       }
       const value = bytes && decodeRecord(key, bytes);
@@ -253,8 +253,9 @@ export class Answers {
         return await moment.read((items) => this.#planned(items, work), { signal: this.#query.signal });
       } catch (error) {
         moment.release();
-        if (error instanceof NotesWanted) await cancellable(error.make(), this.#query.signal, "the query");
-        else if (!(error instanceof RecordExpired)) throw error;
+        if (error instanceof NotesWantedSignal)
+          await cancellable(error.make(), this.#query.signal, "the query");
+        else if (!(error instanceof RecordExpiredSignal)) throw error;
       } finally {
         moment.release();
       }
@@ -277,13 +278,13 @@ export class Answers {
     const [makeNotes, { unnoted }] = [this.#makeNotes, choice];
     this.#makeNotes = undefined;
     if (unnoted !== undefined && makeNotes !== undefined)
-      throw new NotesWanted(() => makeNotes(unnoted.name));
+      throw new NotesWantedSignal(() => makeNotes(unnoted.name));
     let { plan } = choice;
     using _ = defer(() => this.#trace?.({ index: plan.index?.name, ...counts }));
     try {
       return await work(reading, plan);
     } catch (error) {
-      if (!(error instanceof TooManyLoads)) throw error;
+      if (!(error instanceof TooManyLoadsSignal)) throw error;
       return await work(reading, (plan = tablePlanOf(query)));
     }
   }

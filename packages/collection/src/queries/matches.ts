@@ -59,7 +59,7 @@ export interface Reading {
 }
 
 /** The plan would read more records by their keys than the reading may. */
-export class TooManyLoads extends Error {}
+export class TooManyLoadsSignal extends Error {}
 
 /** An entry that waits for its record. */
 interface Pending {
@@ -219,7 +219,7 @@ export class Matches implements Match {
   async #load(): Promise<void> {
     const [{ subject, items, loadsMax }, pending] = [this.#reading, this.#pending];
     [this.#pending, this.#pendingMax] = [[], Math.min(2 * this.#pendingMax, LOADS_AT_ONCE_MAX)];
-    if ((this.#loadsCount += pending.length) > loadsMax) throw new TooManyLoads();
+    if ((this.#loadsCount += pending.length) > loadsMax) throw new TooManyLoadsSignal();
     const values = await items.getMany(pending.map(({ key }) => RECORDS + key));
     for (const [at, { key, mayExpire }] of pending.entries()) {
       const bytes = values[at];
