@@ -209,17 +209,16 @@ export class RecordWriter<
       given.map(({ key, expiresMs, expiresAtMs, keepLifetime, isNew }, at) => {
         return { key, record: packed[at], expiresMs, expiresAtMs, keepLifetime, isNew };
       });
-    // A promise for each record is made only if the program's check is asynchronous.
-    const known = records.every(isKnown)
-      ? Promise.resolve(records)
-      : Promise.all(records.map(async (record) => await record));
-    const changes = known.then(changesWith);
+    // Promises are made only if the program's check is asynchronous, because a transaction may have many thousands of waiting writes.
+    const changes = records.every(isKnown)
+      ? changesWith(records)
+      : Promise.all(records.map(async (record) => await record)).then(changesWith);
     // A record that the validator refuses fails only this write, and not the other writes that share its transaction.
-    const checked = Promise.allSettled([changes]);
+    const checked = changes instanceof Promise ? changes.catch(() => undefined) : changes;
     const body = async (items: Writes): Promise<void> => {
-      const [result] = await checked;
+      const accepted = await checked;
       waiting.check();
-      if (result.status === "fulfilled") await this.#apply(items, result.value);
+      if (accepted !== undefined) await this.#apply(items, accepted);
     };
     await access.write(body, { keys, signal, ...weightOf(records) });
     waiting.remove(ownBytes);
