@@ -470,7 +470,9 @@ describe("a client's close waits for a pending write", () => {
 
   test.each(Object.entries(RECORD_WRITES))("of a collection: %s", async (name, row) => {
     const client = await connected();
-    const users = await client.collection<User, typeof INDEXES>(name, { indexes: INDEXES });
+    const users = await client.collection<User, typeof INDEXES>(name.replaceAll(" ", "-"), {
+      indexes: INDEXES,
+    });
     await users.batch(RECORDS);
 
     expect(await outcomeAt(row(users), client.close())).toBe(true);
