@@ -27,6 +27,8 @@ interface Order {
   readonly passes: number;
 }
 
+const RED_LIST = { where: { "team.name": "red" }, orderBy: ["points"] } as const;
+
 const keysOf = (records: readonly { key: string }[]): string[] => records.map(({ key }) => key);
 
 describe.each(["0.4.0", "0.5.0", "0.6.0", "0.7.0"])("the collections of release %s", (release) => {
@@ -51,6 +53,9 @@ describe.each(["0.4.0", "0.5.0", "0.6.0", "0.7.0"])("the collections of release 
 
     const db = await openHere(data);
     await expectUsers(db);
+    // Notes need format 8, which the folder above gets only once the end of its killed process is confirmed.
+    const plan = await (await db.collection("users")).explain(RED_LIST);
+    expect(plan).toMatchObject({ index: "rank", sorts: false });
     await expectValues(db);
     await expectPassesToEnd(db);
   });
@@ -110,9 +115,8 @@ async function expectUsers(db: Database): Promise<void> {
 
   expect(keysOf(await all(rank.scan()))).toEqual(["alan", "grace"]);
   await users.put("new", { email: null, team: { name: "red" } });
-  const list = { where: { "team.name": "red" }, orderBy: ["points"] } as const;
-  expect(await all(users.keys(list))).toEqual(["new", "alan", "grace"]);
-  expect(await users.explain(list)).toMatchObject({ index: "rank", sorts: false });
+  expect(await all(users.keys(RED_LIST))).toEqual(["new", "alan", "grace"]);
+  expect(await users.explain({ where: { "team.name": "red", points: 1 } })).toMatchObject({ index: "rank" });
   expect(await users.check()).toMatchObject({ recordsCount: 5, problems: [] });
 }
 
