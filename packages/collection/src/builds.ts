@@ -10,7 +10,7 @@ import { defer, encodeJson } from "@holdfast/environment/internal";
 import { type Declared, isNotes, notesNameOf } from "./declared.ts";
 import { checkDeclared, type Index, named, readIndexes, removeIndexes, writeIndexes } from "./definitions.ts";
 import { ifWritable, IndexError, NotIndexableError, NotUniqueError } from "./errors.ts";
-import { fillIndexes } from "./fill.ts";
+import { fillIndexes, storePosition } from "./fill.ts";
 import { GARBAGE, newId } from "./layout.ts";
 import { notesOf } from "./left-out.ts";
 import { INDEXES_MAX } from "./options.ts";
@@ -32,6 +32,7 @@ export async function declareIndexes(
     const indexes = await readIndexes(items);
     for (const index of indexes) checkDeclared(store, index, declared);
     return await beginBuild(
+      store,
       items,
       declared.flatMap((index) => additionsFor(store, indexes, index)),
     );
@@ -82,7 +83,8 @@ export function notesMaker(store: CollectionStore): (name: string) => Promise<vo
       const index = named(indexes, name);
       const notes = index === undefined || index.isSparse === true ? undefined : notesOf(index);
       return (
-        notes && (named(indexes, notes.name) ?? named(await beginBuild(items, [notes]), notes.name))?.build
+        notes &&
+        (named(indexes, notes.name) ?? named(await beginBuild(store, items, [notes]), notes.name))?.build
       );
     });
     if (build === undefined) return;
@@ -134,6 +136,7 @@ export async function rebuildIndexes(store: CollectionStore, options: Collection
       firstBuildOf(indexes) ??
       firstBuildOf(
         await beginBuild(
+          store,
           items,
           indexes.filter(({ id }) => old.has(id)),
         ),
@@ -169,14 +172,20 @@ export function checkIndexesCount(indexes: readonly Declared[]): void {
 }
 
 /** Adds the definitions of a new build. Resolves with all indexes, old and new. */
-async function beginBuild(items: Writes, added: readonly Declared[]): Promise<readonly Index[]> {
+async function beginBuild(
+  subject: Subject,
+  items: Writes,
+  added: readonly Declared[],
+): Promise<readonly Index[]> {
   const build = newId();
   const indexes = [
     ...(await readIndexes(items)),
     ...added.map((index) => ({ ...index, id: newId(), build, types: undefined, isSparse: undefined })),
   ];
   checkIndexesCount(indexes);
-  if (added.length > 0) await writeIndexes(items, indexes);
+  if (added.length === 0) return indexes;
+  await writeIndexes(items, indexes);
+  storePosition(subject, items, { build, isBlind: true, position: { doneCount: 0 } });
   return indexes;
 }
 

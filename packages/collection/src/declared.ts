@@ -12,6 +12,7 @@ import {
   outOfRange,
   wrongType,
 } from "@holdfast/environment/internal";
+import { COLLECTION_NOTES_MARK } from "@holdfast/item-store/internal";
 import { checkedLater, checkName } from "./options.ts";
 import type { ConditionValue, FieldOptions, IndexDeclaration, IndexInfo } from "./types.ts";
 
@@ -20,8 +21,6 @@ export type Declared = Omit<IndexInfo, "state">;
 
 /** A field as a declaration has it. */
 export type Field = FieldOptions & { readonly path: string };
-
-const NOTES_MARK = "?";
 
 const FIELDS_MAX = 16;
 const PATH_LENGTH_MAX = 200;
@@ -99,16 +98,16 @@ export function declaredOf(
 
 /** The name under which the notes of an index are stored (see `left-out.ts`). No program can declare it. */
 export function notesNameOf(name: string): string {
-  return name + NOTES_MARK;
+  return name + COLLECTION_NOTES_MARK;
 }
 
 /** The name of an index, also for its notes. */
 export function shownNameOf(index: Declared): string {
-  return isNotes(index) ? index.name.slice(0, -NOTES_MARK.length) : index.name;
+  return isNotes(index) ? index.name.slice(0, -COLLECTION_NOTES_MARK.length) : index.name;
 }
 
 export function isNotes({ name }: Pick<Declared, "name">): boolean {
-  return name.endsWith(NOTES_MARK);
+  return name.endsWith(COLLECTION_NOTES_MARK);
 }
 
 /** Converts fields and conditions to the normal form of a declaration. */

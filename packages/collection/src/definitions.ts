@@ -5,10 +5,11 @@
  * those that its process has not declared, and it is retried if an index is added before its commit.
  */
 import { andThen, encodeJson, type MaybePromise, utf8 } from "@holdfast/environment/internal";
+import { buildKeysOf } from "@holdfast/item-store/internal";
 import { VALUES_FORMAT } from "@holdfast/values";
 import { declarationOf, type Declared, type Field, isNotes, notesNameOf, shapeOf } from "./declared.ts";
 import { IndexError } from "./errors.ts";
-import { DEFINITIONS, GARBAGE, newId, positionKeysOf } from "./layout.ts";
+import { DEFINITIONS, GARBAGE, newId } from "./layout.ts";
 import type { QueryReads, Subject, Writes } from "./ports.ts";
 import type { IndexInfo } from "./types.ts";
 
@@ -109,7 +110,7 @@ export async function removeIndexes(
   );
   for (const { build } of indexes)
     if (build !== undefined && !kept.some((index) => index.build === build))
-      for (const key of positionKeysOf(build)) items.delete(key);
+      for (const key of buildKeysOf(build)) items.delete(key);
   await writeIndexes(items, kept);
   return true;
 }

@@ -7,15 +7,28 @@
  * entry. If the counts differ, a *checked* pass follows, which reads each entry first and names the duplicates.
  */
 import { encodeJson, hasCode, type SignalOptions } from "@holdfast/environment/internal";
+import { buildKeysOf } from "@holdfast/item-store/internal";
 import { isNotes } from "./declared.ts";
 import { type Index, named, readIndexes, writeIndexes } from "./definitions.ts";
 import { NotUniqueError } from "./errors.ts";
 import { indexEntriesOf, type IndexEntry, moveEntries } from "./index-entries.ts";
-import { ENTRIES, newId, positionKeysOf, readJson, RECORDS } from "./layout.ts";
+import { ENTRIES, newId, readJson, RECORDS } from "./layout.ts";
 import { dropSparseNotes } from "./left-out.ts";
 import { type Pass, type PassStep, type Position, runPass, shippedBytesOf } from "./pass.ts";
-import type { CollectionStore, Reads, Writes } from "./ports.ts";
+import type { CollectionStore, Reads, Subject, Writes } from "./ports.ts";
 import type { CollectionWorkOptions } from "./types.ts";
+import { keepMarked, putMark } from "./work-mark.ts";
+
+/** Stores how far a pass has come. Release 0.7 keeps no mark, and stores no `isMarked`, so the status does not take its builds for stopped. */
+export function storePosition(
+  subject: Subject,
+  items: Writes,
+  { build, isBlind, position }: Pick<Step, "build" | "isBlind"> & { readonly position: Position },
+): void {
+  const [checkedKey, blindKey, markKey] = buildKeysOf(build);
+  items.put(isBlind ? blindKey : checkedKey, encodeJson({ ...position, isMarked: true }));
+  putMark(subject, items, markKey);
+}
 
 /** Resolves when the build's indexes are ready, or dropped. @throws if a record does not fit one. */
 export async function fillIndexes(
@@ -24,7 +37,8 @@ export async function fillIndexes(
   options: CollectionWorkOptions,
 ): Promise<void> {
   const { signal, onProgress } = options;
-  const [checkedKey, blindKey] = positionKeysOf(build);
+  const [checkedKey, blindKey, markKey] = buildKeysOf(build);
+  using _ = keepMarked(store, markKey);
   let names: readonly string[] = [];
   let reportedCount = 0;
   const report = (doneCount: number): void => {
@@ -78,8 +92,8 @@ function stepOver(store: CollectionStore, items: Writes, { build, own, isBlind, 
       return sizeBytes;
     },
     async write(reached) {
-      const [[checkedKey, blindKey], isLast] = [positionKeysOf(build), reached.isDone === true];
-      items.put(isBlind ? blindKey : checkedKey, encodeJson(reached));
+      const isLast = reached.isDone === true;
+      storePosition(store, items, { build, isBlind, position: reached });
       // Whether this transaction of an index build reads each unique entry to check for a duplicate. A blind pass
       // normally leaves that to a later comparison of counts. It checks in its first transaction if counting cannot
       // work, or if that transaction covers all records, which saves a commit.
@@ -93,7 +107,11 @@ function stepOver(store: CollectionStore, items: Writes, { build, own, isBlind, 
       // entries could not prove uniqueness. The build therefore switches to the pass that checks each entry for a
       // duplicate, which starts after any records that are checked already.
       else if (isBlind && !isCountable)
-        items.put(checkedKey, encodeJson(isChecked ? reached : { doneCount: 0 }));
+        storePosition(store, items, {
+          build,
+          isBlind: false,
+          position: isChecked ? reached : { doneCount: 0 },
+        });
       await dropSparseNotes(items, wanted);
     },
   };
@@ -127,7 +145,7 @@ async function finishByCount(
   build: string,
   options: SignalOptions,
 ): Promise<boolean> {
-  const [[, blindKey], mark] = [positionKeysOf(build), newId()];
+  const [[, blindKey], mark] = [buildKeysOf(build), newId()];
   const hasEnded = await store.transact(async (items) => {
     const position = await readJson<Position>(items, blindKey);
     if (position?.isDone === true) items.put(blindKey, encodeJson({ ...position, mark }));
@@ -182,7 +200,7 @@ async function finish(items: Writes, build: string): Promise<void> {
   if (own.length === 0) return;
   const others = (await readIndexes(items)).filter(({ name }) => named(own, name) === undefined);
   await writeIndexes(items, [...others, ...own.map((index) => ({ ...index, build: undefined }))]);
-  for (const key of positionKeysOf(build)) items.delete(key);
+  for (const key of buildKeysOf(build)) items.delete(key);
 }
 
 async function indexesOfBuild(items: Reads, build: string): Promise<readonly Index[]> {

@@ -3,7 +3,7 @@
  *
  *   KEY                   VALUE
  *   b BUILD [?]           how far the checked or the blind pass of a build has come
- *   c                     present while a migration makes progress
+ *   c [BUILD]             present while a process runs a migration, or this build
  *   d                     the definitions of the indexes
  *   e                     the edition: a random text that changes whenever a migration begins or ends
  *   g                     present while dropped indexes may still have entries
@@ -19,6 +19,7 @@ import {
   COLLECTION_EDITION,
   COLLECTION_MIGRATING,
   COLLECTION_MIGRATIONS,
+  COLLECTION_RECORDS,
   DecodingError,
   KeyTooLongError,
   parseJson,
@@ -27,14 +28,13 @@ import {
 import { STRUCTURED } from "@holdfast/values";
 import type { Reads } from "./ports.ts";
 
-const BUILDS = "b";
 export const DEFINITIONS: string = COLLECTION_DEFINITIONS;
 export const GARBAGE = "g";
 export const ENTRIES = "i";
 export const EDITION: string = COLLECTION_EDITION;
 export const MIGRATING: string = COLLECTION_MIGRATING;
 export const MIGRATIONS: string = COLLECTION_MIGRATIONS;
-export const RECORDS = "r";
+export const RECORDS: string = COLLECTION_RECORDS;
 
 /** Follows the values in the key of an entry. */
 export const VALUES_END = ":";
@@ -47,14 +47,6 @@ export const ID_LENGTH = 6;
 /** A random id for an index or a build. A counter would repeat its numbers after a rollback or a repair. */
 export function newId(): string {
   return randomBytes(ID_LENGTH).toString("base64url").slice(0, ID_LENGTH);
-}
-
-/**
- * The keys of the two items that store how far an index build has come: in its pass that checks for duplicates, and in
- * its pass that does not (the blind one).
- */
-export function positionKeysOf(build: string): readonly [checked: string, blind: string] {
-  return [BUILDS + build, `${BUILDS}${build}?`];
 }
 
 /** The key of a record's item. @throws {@link KeyTooLongError} */

@@ -150,12 +150,15 @@ export type { Counted } from "./transactions/counter-steps.ts";
 export type { PartOptions, TransactionPart } from "./types/transaction-part.ts";
 export type { DatasetStore } from "./datasets/dataset-store.ts";
 export {
+  buildKeysOf,
   checkKeepable,
   COLLECTION_DEFINITIONS,
   COLLECTION_EDITION,
   COLLECTION_MIGRATING,
   COLLECTION_MIGRATIONS,
+  COLLECTION_NOTES_MARK,
   COLLECTION_PROPERTIES,
+  COLLECTION_RECORDS,
   collectionRefusal,
   isCollection,
   namesMark,

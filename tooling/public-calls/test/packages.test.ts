@@ -460,7 +460,7 @@ describe("item-store", async () => {
     plausibleKeysOf openEntry cutsOfEntry keysOfRun runOf familyNameOf familyOf isPermanent shippedBytes isShippable isFolderBatch
     Shortage hullOf keyName hasUserKeyAt userKeyAt userKeyLength
     isCopySnapshot isUnreadableJournal DecodedWatcher isCollection takeReadView
-    beginningAgain missingValueIn checkKeepable isValuesMark
+    beginningAgain missingValueIn buildKeysOf checkKeepable isValuesMark
     DatasetPort copyOf pastOf transactIn watchDataset writeBatch collectionRefusal namesMark sparedBlocksMax
   `,
   );

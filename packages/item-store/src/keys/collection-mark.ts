@@ -39,6 +39,20 @@ export const COLLECTION_EDITION = "e";
 /** The key of an item that exists while a migration of a collection makes progress. */
 export const COLLECTION_MIGRATING = "c";
 
+/**
+ * The keys of a build's items: its position in the pass that checks for duplicates, its position in the pass that does not, and the mark
+ * that exists while a process runs it.
+ */
+export function buildKeysOf(build: string): readonly [checked: string, blind: string, mark: string] {
+  return [`b${build}`, `b${build}?`, COLLECTION_MIGRATING + build];
+}
+
+/** Ends the name of the hidden index that notes the records which an index leaves out. */
+export const COLLECTION_NOTES_MARK = "?";
+
+/** The prefix of a collection's records. */
+export const COLLECTION_RECORDS = "r";
+
 /** The prefix of the items that store how far each migration of a collection has come. */
 export const COLLECTION_MIGRATIONS = "m";
 
