@@ -11,7 +11,7 @@ const MANAGER = { key: KEY, manage: ["*", "store:*", "lock:*"] };
 /** A new name of a member fails the test until a client has it, or it stands here and in the manual. */
 const FOR_MEMBERS = {
   volume:
-    "backup check endpoint fence grow hasEnded isReadOnly itemOwner mayStillWrite overview repair report rid serveClients sizeBytes tune",
+    "backup check endpoint fence grow hasEnded isReadOnly itemOwner mayStillWrite olderProcesses overview repair report rid serveClients sizeBytes tune",
   dataset: "tryGet tryGetMany",
   transaction: "goAlone keepEachWrite reservations useReserve waitFor",
 };
