@@ -6,13 +6,11 @@ import { types } from "node:util";
 import { kindOf } from "@holdfast/item-store/internal";
 
 /** The letters of the types, in their order. They are stored. The plain dates and times of Temporal have the letters from "e" to "h". */
-export const [NULL, BOOLEAN, DATE, NUMBER, TEXT]: readonly ["a", "b", "d", "n", "t"] = [
-  "a",
-  "b",
-  "d",
-  "n",
-  "t",
-];
+export const NULL = "a";
+export const BOOLEAN = "b";
+export const DATE = "d";
+export const NUMBER = "n";
+export const TEXT = "t";
 
 /** The type of what has no order, and equals no value: an object, an array, bytes, NaN or a duration. */
 export const UNORDERED = "x";

@@ -24,7 +24,7 @@ export interface Order {
 const CHECK_LENGTH = 4;
 
 /** A place with a tag. U+FFFF is a noncharacter, which no text for people has. Release 0.7 gives the second form in reverse. */
-// oxlint-disable-next-line no-control-regex
+// oxlint-disable-next-line no-control-regex -- U+0000 separates the key from the tag.
 const TAGGED = /^(?<head>.*)(?:\0\0|(?<lowered>.)\u{10FFFF})(?<tag>[\w-]{4})\uFFFF$/su;
 
 /** The cursor of the page that follows a place. It has no tag if that would make it too long. */

@@ -6,7 +6,7 @@
  */
 import { Buffer } from "node:buffer";
 import { utf8 } from "@holdfast/environment";
-import type { Bytes } from "@holdfast/item-store/internal";
+import type { Bytes, Row } from "@holdfast/item-store/internal";
 import { nameAt, textAt } from "@holdfast/values";
 import { Cell, DATE, NULL, NUMBER, TEXT } from "./cell.ts";
 import { cellAt } from "./field-paths.ts";
@@ -61,19 +61,19 @@ export function includedIn(value: Uint8Array): string | undefined {
 }
 
 /**
- * Fills cells with the first included values of an entry. It passes the values that have no cell. False if only the record has one.
+ * Fills cells with the first included values of an entry. False if only the record has one of them.
  *
- * @param view - Shows the same memory as `bytes`.
+ * @param slots - For each value, the place of its cell, or -1 to pass it.
  */
 export function readIncluded(
-  bytes: Uint8Array,
-  view: DataView,
-  start: number,
-  cells: readonly (Cell | undefined)[],
+  { values: bytes, valuesView: view, valueStart: start }: Row,
+  slots: Int32Array,
+  cells: readonly Cell[],
 ): boolean {
   let at = start + HEADER_BYTES;
-  for (let count = 0; count < cells.length; count += 1) {
-    const own = cells[count];
+  for (let count = 0; count < slots.length; count += 1) {
+    const slot = slots[count] as number;
+    const own = slot < 0 ? undefined : cells[slot];
     const tag = bytes[at++] ?? Tag.notHeld;
     if (tag === Tag.int32) {
       own?.set(NUMBER, view.getInt32(at), false);

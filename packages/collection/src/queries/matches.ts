@@ -73,6 +73,8 @@ const LOADS_AT_ONCE_MAX = 256;
 /** The event loop turns after this time. */
 const TURN_MS = 10;
 
+const NO_SLOTS = new Int32Array(0);
+
 /** One pass over the ranges of a plan. */
 export class Matches implements Match {
   readonly cells: readonly Cell[];
@@ -81,9 +83,12 @@ export class Matches implements Match {
   readonly #reading: Reading;
   readonly #plan: Plan;
   readonly #sink: Sink;
-  /** For each field after the head, and each included one, the cell that it fills. The lists end with the last such cell. */
-  #keyCells: readonly (Cell | undefined)[] = [];
-  #includedCells: readonly (Cell | undefined)[] = [];
+  /**
+   * For each field after the head, and each included one, the slot that it fills, or -1. The lists end with the last slot. They are typed,
+   * because an empty array has another shape than a full one, and each new shape discards the optimised code.
+   */
+  #keySlots: Int32Array = NO_SLOTS;
+  #includedSlots: Int32Array = NO_SLOTS;
   readonly #descending: readonly boolean[];
   /** The conditions that the entries of the present range must still pass. */
   #tests: readonly (Condition & Slot)[] = [];
@@ -146,11 +151,11 @@ export class Matches implements Match {
       (each) => !isSettled(each) && (keySlots.includes(each.slot) || includedSlots.includes(each.slot)),
     );
     const used = new Set([this.#tests, order?.terms ?? [], by, sum, min, max].flat().map(({ slot }) => slot));
-    const cellsOf = (slots: readonly number[]): (Cell | undefined)[] =>
-      slots
-        .slice(0, slots.findLastIndex((slot) => used.has(slot)) + 1)
-        .map((slot) => (used.has(slot) ? this.cells[slot] : undefined));
-    [this.#keyCells, this.#includedCells] = [cellsOf(keySlots.slice(fixedCount)), cellsOf(includedSlots)];
+    const usedOf = (slots: readonly number[]): Int32Array =>
+      Int32Array.from(slots.slice(0, slots.findLastIndex((slot) => used.has(slot)) + 1), (slot) =>
+        used.has(slot) ? slot : -1,
+      );
+    [this.#keySlots, this.#includedSlots] = [usedOf(keySlots.slice(fixedCount)), usedOf(includedSlots)];
   }
 
   async #visit(range: RecordRange): Promise<void> {
@@ -208,12 +213,14 @@ export class Matches implements Match {
 
   /** False if a value that the query needs is only in the record. */
   #readCells(row: Row): boolean {
-    const keyCells = this.#keyCells;
+    const slots = this.#keySlots;
     let start = this.#headBytes;
-    if (keyCells.length > 0) row.loadKey();
-    for (let at = 0; at < keyCells.length; at += 1)
-      start = readField(row, start, keyCells[at], this.#descending[at] === true);
-    return readIncluded(row.values, row.valuesView, row.valueStart, this.#includedCells);
+    if (slots.length > 0) row.loadKey();
+    for (let at = 0; at < slots.length; at += 1) {
+      const slot = slots[at] as number;
+      start = readField(row, start, slot < 0 ? undefined : this.cells[slot], this.#descending[at] === true);
+    }
+    return readIncluded(row, this.#includedSlots, this.cells);
   }
 
   async #load(): Promise<void> {

@@ -30,6 +30,8 @@ export class Places implements Sink {
   readonly #places: Place[] = [];
   /** The latest of the places. */
   #last: Place | undefined;
+  /** The first value of the last place, once there are enough places. */
+  #bound: Cell | undefined;
 
   constructor(order: Ordering, served: ServedOrder, { start, offset = 0, count }: Stretch) {
     [this.#order, this.#served, this.start, this.#offset, this.#count] = [
@@ -50,9 +52,25 @@ export class Places implements Sink {
     return this.#compare(entry, last, this.#served.terms.length, this.#served.isExact) > 0;
   }
 
+  /** Most matches of a sort fail at their first value. That test stands apart, so that the compiler has little to optimise. */
   take(match: Match): boolean {
     const { terms } = this.#order;
-    for (let at = 0; at < terms.length; at += 1) orderedCellOf(match, terms[at] as Term, "orderBy");
+    let isBeyond = false;
+    for (let at = 0; at < terms.length; at += 1) {
+      const term = terms[at] as Term;
+      const cell = orderedCellOf(match, term, "orderBy");
+      if (at === 0 && this.#bound !== undefined) isBeyond = term.sign * compareCells(cell, this.#bound) > 0;
+    }
+    return isBeyond || this.#keep(match);
+  }
+
+  /** The places of the stretch, in their order. */
+  result(): Place[] {
+    return this.#sorted().slice(this.#offset);
+  }
+
+  #keep(match: Match): boolean {
+    const { terms } = this.#order;
     if (this.start !== undefined && this.#compare(match, this.start, terms.length, true) <= 0) return true;
     if (match.isInOrder && this.#offset > 0) {
       this.#offset -= 1;
@@ -69,12 +87,8 @@ export class Places implements Sink {
     };
     if (isLast) this.#last = place;
     if (places.push(place) >= 2 * wantedCount) this.#last = this.#sorted().at(-1);
+    if (places.length >= wantedCount) this.#bound = this.#last?.cells[0];
     return !match.isInOrder || places.length < wantedCount;
-  }
-
-  /** The places of the stretch, in their order. */
-  result(): Place[] {
-    return this.#sorted().slice(this.#offset);
   }
 
   #sorted(): Place[] {

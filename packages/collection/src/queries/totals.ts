@@ -160,8 +160,8 @@ function foundOf(match: Match, cell: Cell): Found {
 }
 
 function compareLabels(one: Group, other: Group): number {
-  for (const [at, { cell }] of one.label.entries()) {
-    const order = compareCells(cell, (other.label[at] as Found).cell);
+  for (let at = 0; at < one.label.length; at += 1) {
+    const order = compareCells((one.label[at] as Found).cell, (other.label[at] as Found).cell);
     if (order !== 0) return order;
   }
   return 0;
