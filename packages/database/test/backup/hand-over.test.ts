@@ -13,6 +13,7 @@ import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder, Program } from "@holdfast/workplace";
 import { expect, inject, onTestFinished, test, vi } from "vitest";
 import type { Database } from "../../src/index.ts";
+import { ANSWERS, answersOf, fillBills, LATER_ANSWERS, replaceDraft } from "../queries/copies.ts";
 import { all, clientHere, openHere } from "../stage.ts";
 import { CONFLICT, DAY_MINUTES, moveClock, send, SUPERSEDED } from "./later.ts";
 import { answering, backedUp, contentOf, onPut } from "./stage.ts";
@@ -104,6 +105,21 @@ test("the items, records, jobs and ids that follow the draft of a hand-over are 
     expect(await each.allocateIds(1)).toBeGreaterThanOrEqual(id + 1000n);
   }
   expect(await stage.files("base")).toHaveLength(1);
+});
+
+test("reports and lists lose no record and no included value in a hand-over, or in a restore", async () => {
+  const stage = await answering();
+  const change = await fillBills(stage.db);
+  await stage.db.flushBackup();
+
+  const fresh = await afterDraft(stage, change);
+
+  await send(fresh, "order");
+  for (const each of [await stage.restored(), fresh]) {
+    expect(await answersOf(each)).toMatchObject(ANSWERS);
+    await replaceDraft(each);
+    expect(await answersOf(each)).toMatchObject(LATER_ANSWERS);
+  }
 });
 
 test("an object and a dataset that follow the draft of a hand-over are in the new container", async () => {

@@ -1,5 +1,12 @@
 /* A dataset is a collection or plain, and no copy and no earlier handle mixes the two. */
 import { join } from "node:path";
+import {
+  ANSWERS,
+  answersOf,
+  fillBills,
+  LATER_ANSWERS,
+  replaceDraft,
+} from "@holdfast/database/test/queries/copies";
 import { all, openHere } from "@holdfast/database/test/stage";
 import { COLLECTION_PROPERTIES, type DatasetDirectory, portOf } from "@holdfast/item-store/internal";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
@@ -59,6 +66,24 @@ test("a handle from before the first receive does not damage the collection that
   ]);
   expect(outcomes).toMatchObject(outcomes.map(() => ({ reason: REPLACED })));
   expect(await (await db.collection("copy")).check()).toMatchObject({ entriesCount: 1, problemsCount: 0 });
+});
+
+test("reports and lists of a replica lose no record and no included value", LONG, async () => {
+  const [folder, target] = [await made("bills"), await made("replica")];
+  const replicate = () => succeed("replicate", `${folder}/#bills`, `${target}/#bills`, "--snapshot");
+  await using db = await openHere(folder);
+  const change = await fillBills(db);
+  await replicate();
+  await change();
+
+  await replicate();
+
+  await using replica = await openHere(target);
+  expect(await answersOf(replica)).toMatchObject(ANSWERS);
+  await using volume = await openPatientVolume(join(target, "volume.hf"));
+  await (await volume.dataset("bills")).promote({ force: true });
+  await replaceDraft(replica);
+  expect(await answersOf(replica)).toMatchObject(LATER_ANSWERS);
 });
 
 test("plain items that an empty collection receives make it plain", async () => {
