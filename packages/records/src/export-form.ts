@@ -3,6 +3,12 @@
 /** The field that has the indexes and migrations of a collection. No other source has a field of this name. */
 export const DESCRIPTION_FIELD = "holdfast:collection";
 
+/** The field of each line that says which migrations its record has passed, if the collection has any. It outlasts a filter of the lines. */
+export const MIGRATED_FIELD = "holdfast:migrated";
+
+/** The value of that field: the number of those migrations, and the name of the last. */
+export type Migrated = readonly [count: number, last?: string];
+
 /** The field that has the types of a value by their paths. */
 export const TYPES_FIELD = "holdfast:types";
 

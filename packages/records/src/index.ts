@@ -23,5 +23,6 @@ export {
   isExportedItem,
   isPlaceholder,
   type ItemRule,
+  migratedIn,
   toChange,
 } from "./to-change.ts";

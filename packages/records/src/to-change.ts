@@ -6,7 +6,15 @@ import { checkItem } from "@holdfast/remote/internal";
 import { isEncoded, UsageError } from "@holdfast/text";
 import { fromTypedJson } from "@holdfast/values";
 import type { ColumnTypes, Typed } from "./column-types.ts";
-import { DESCRIPTION_FIELD, ENCODING_FIELD, ENCODINGS, PLACEHOLDER, TYPES_FIELD } from "./export-form.ts";
+import {
+  DESCRIPTION_FIELD,
+  ENCODING_FIELD,
+  ENCODINGS,
+  type Migrated,
+  MIGRATED_FIELD,
+  PLACEHOLDER,
+  TYPES_FIELD,
+} from "./export-form.ts";
 import { jsonProblem } from "./json-problem.ts";
 import { textOfString, withoutSpace } from "./json-text.ts";
 import { fieldsIn, textAt, textOfField } from "./record-fields.ts";
@@ -23,6 +31,7 @@ const EXPORTED_FIELDS: ReadonlySet<string> = new Set([
   ENCODING_FIELD,
   "readable",
   DESCRIPTION_FIELD,
+  MIGRATED_FIELD,
 ]);
 
 /** The next id of a dataset that has used all its ids. */
@@ -97,6 +106,17 @@ export function hasTextValue(record: SourceRecord): boolean {
 export function descriptionIn(record: SourceRecord): string | undefined {
   if (!record.text.includes(DESCRIPTION_FIELD)) return undefined;
   return textOfField(fieldsIn(record), DESCRIPTION_FIELD, record.where);
+}
+
+/** The migrations that such a record has passed, if it says so. @throws {@link UsageError} */
+export function migratedIn(record: SourceRecord): Migrated | undefined {
+  if (!record.text.includes(MIGRATED_FIELD)) return undefined;
+  const json = textOfField(fieldsIn(record), MIGRATED_FIELD, record.where);
+  if (json === undefined) return undefined;
+  if (/^\[(0|[1-9]\d{0,3},"[\w.-]{1,100}")\]$/.test(withoutSpace(json))) return JSON.parse(json);
+  throw new UsageError(
+    `${record.where}: its "${MIGRATED_FIELD}" is not the number of migrations and the name of the last, as in [2,"cents"]`,
+  );
 }
 
 /** The encoding of the exported dataset in such a record. @throws {@link UsageError} */

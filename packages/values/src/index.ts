@@ -24,7 +24,7 @@ export {
   UpgradePendingError,
   VALUES_FORMAT,
 } from "./format.ts";
-export { fromMarkedJson, notesOfMarkedJson, toMarkedJson } from "./marked-json.ts";
+export { fromMarkedJson, lostByJson, notesOfMarkedJson, toMarkedJson } from "./marked-json.ts";
 export { encodeRecord, STRUCTURED } from "./structured/codec.ts";
 export { type Copy, copyOf } from "./structured/copy.ts";
 export { MARK } from "./structured/extensions.ts";

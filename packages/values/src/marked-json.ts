@@ -6,6 +6,7 @@
  */
 import { encodeJson } from "@holdfast/environment/internal";
 import { addField } from "./structured/fields.ts";
+import { isTemporalType } from "./temporal.ts";
 import { made, outerFormOf, stepOf, type TypeNote } from "./typed-json.ts";
 
 const START = "\r\t";
@@ -68,6 +69,19 @@ export function notesOfMarkedJson(text: string): readonly TypeNote[] {
   };
   visit(JSON.parse(text), "");
   return notes;
+}
+
+/** Describes the first part of a text that the encoding "json" of a job would refuse, or store in another form. `takesGaps` allows `undefined` in arrays. */
+export function lostByJson(text: string, { takesGaps }: { readonly takesGaps: boolean }): string | undefined {
+  const note = notesOfMarkedJson(text).find(([, type]) => {
+    if (type === "undefined") return !takesGaps;
+    // Many programs have given all bigints a `toJSON` that returns their digits.
+    if (type === "bigint") return !("toJSON" in BigInt.prototype && JSON.stringify(1n) === '"1"');
+    return type !== "Date" && type !== "-0" && !isTemporalType(type);
+  });
+  if (note === undefined) return undefined;
+  const [path, type] = note;
+  return `${type === "number" ? "NaN or an infinity" : `the type ${type}`}${path && ` at ${path}`}`;
 }
 
 /** The type of each marked part, by its number. Undefined if the text has no marks. */

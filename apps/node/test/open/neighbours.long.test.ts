@@ -4,6 +4,7 @@ import { writeFile } from "node:fs/promises";
 import { promisify } from "node:util";
 import { FORMAT_VERSION } from "@holdfast/volume/internal";
 import { HOLDFAST, newFolder, Program } from "@holdfast/workplace";
+import { toMarkedJson } from "@holdfast/values";
 import { expect, test } from "vitest";
 import { makeClientKey } from "../../src/index.ts";
 import { FURTHER_FIELDS, LATER_RELEASE, makeLaterBuild } from "./later-build.ts";
@@ -241,6 +242,24 @@ test("values that the older release cannot read wait for the format, and its cli
     await expect(promisify(execFile)(process.execPath, [command, ...words])).rejects.toThrow(
       'the index "time" has included fields, which an earlier',
     );
+  await member.ask(`items.queue("copy").then(() => 0)`);
+  const importJob = async (key: string, value: string): Promise<string> => {
+    await writeFile(`${folder}.job.jsonl`, JSON.stringify({ key, value }));
+    const words = ["import", folder, `${folder}.job.jsonl`, "--dataset", "queues/copy"];
+    return await promisify(execFile)(process.execPath, [command, ...words]).then(
+      () => "stored",
+      ({ stderr }) => stderr,
+    );
+  };
+  const data = toMarkedJson({ stock: new Map([["tea", 1]]) });
+  expect([
+    await importJob("q/data/map", data),
+    await importJob("q/schedule/nightly", JSON.stringify({ data })),
+    await importJob("q/data/date", toMarkedJson({ at: new Date(0) })),
+  ]).toEqual([
+    ...Array(2).fill(expect.stringContaining("a job has the type Map at /stock, which an")),
+    "stored",
+  ]);
   await older.ask("items.close()");
 
   await expect.poll(() => member.ask("attempts(items)")).toEqual(["Instant,Float16Array"]);
@@ -252,6 +271,7 @@ test("values that the older release cannot read wait for the format, and its cli
     expect.stringContaining("upgrade this client"),
   ]);
   expect(await commands()).toEqual(["stored", "stored"]);
+  expect(await importJob("q/data/map", data)).toBe("stored");
 });
 
 test("beside an older writer, queries lose no record and build nothing that it cannot keep", async () => {

@@ -13,8 +13,7 @@ import {
   type FormatState,
   fromMarkedJson,
   isPlainJson,
-  isTemporalType,
-  notesOfMarkedJson,
+  lostByJson,
   toMarkedJson,
 } from "@holdfast/values";
 
@@ -33,7 +32,7 @@ export interface JobValues {
 export const JSON_VALUES: JobValues = {
   encode: (name, value) => encodeUserJson(name, value, { takesGaps: takesGaps(name) }),
   decode(text) {
-    const lost = lostByJson(text, "result");
+    const lost = lostByJson(text, { takesGaps: true });
     if (lost === undefined) return JSON.parse(text);
     throw new TypeError(`a value of a job has ${lost}: open the queue without the encoding "json"`);
   },
@@ -47,7 +46,8 @@ export function structuredValues(format: FormatState): JobValues {
       const copy = copyOf(value, { name, isPassing: true }).value;
       if (copy === undefined) throw wrongType(name, "a value other than undefined, such as null", value);
       const text = toMarkedJson(copy);
-      const lost = format.olderProcesses === undefined ? undefined : lostByJson(text, name);
+      const lost =
+        format.olderProcesses === undefined ? undefined : lostByJson(text, { takesGaps: takesGaps(name) });
       checkFormat(format, lost && `${name} has ${lost}`);
       return text;
     },
@@ -65,17 +65,4 @@ export function structuredValues(format: FormatState): JobValues {
 /** A handler often returns `Promise.all` of calls without results. That must not fail its job after the effect. */
 function takesGaps(name: ValueName): boolean {
   return name !== "data";
-}
-
-/** Describes the first part of a text that "json" would refuse, or store in another form. */
-function lostByJson(text: string, name: ValueName): string | undefined {
-  const note = notesOfMarkedJson(text).find(([, type]) => {
-    if (type === "undefined") return !takesGaps(name);
-    // Many programs have given all bigints a `toJSON` that returns their digits.
-    if (type === "bigint") return !("toJSON" in BigInt.prototype && JSON.stringify(1n) === '"1"');
-    return type !== "Date" && type !== "-0" && !isTemporalType(type);
-  });
-  if (note === undefined) return undefined;
-  const [path, type] = note;
-  return `${type === "number" ? "NaN or an infinity" : `the type ${type}`}${path && ` at ${path}`}`;
 }

@@ -1,6 +1,9 @@
 /*
  * The collection that an import fills. It gets the indexes and migrations of an export before the records. So when an
  * interrupted import is repeated, those of the collection already match.
+ *
+ * A record must pass each migration once. So a line of an export is taken only if it agrees with what the import knows of the source's
+ * migrations: from the last description, or from `--migrated`.
  */
 import {
   adoptMigrations,
@@ -12,17 +15,19 @@ import {
   isNameTaken,
   type MigrationsMismatch,
   readIndexes,
+  recordKeyOf,
   RecordReader,
 } from "@holdfast/collection/internal";
 import { hasCode, HoldfastError } from "@holdfast/environment/internal";
 import { type ImportedChange, IndexFit, type SourceRecord, type TypedFields } from "@holdfast/records";
-import { DESCRIPTION_FIELD } from "@holdfast/records/export-form";
+import { DESCRIPTION_FIELD, type Migrated } from "@holdfast/records/export-form";
 import { UsageError } from "@holdfast/text";
 import { type CommandAccess, counted } from "@holdfast/volume-node/light";
 import { checkIncluded } from "../input/stored-format.ts";
 import { isUnreadable } from "../reach/present-items.ts";
 import type { FoundCollection } from "../reach/with-items.ts";
 import { type CommandStore, commandStore } from "./command-store.ts";
+import { PassedMigrations } from "./passed-migrations.ts";
 import { parseRecord, parseRecordKey } from "./record-items.ts";
 
 /** The facts about an import that concern its collection. */
@@ -30,13 +35,24 @@ export interface CollectionImport {
   readonly dataset: string;
   readonly keyPrefix: Buffer | undefined;
   readonly isDryRun: boolean;
+  /** The migrations that the user says all records have passed. */
+  readonly migrated: readonly string[] | undefined;
+}
+
+/** What a line in the form of an export says about its record. */
+export interface ExportLine {
+  readonly where: string;
+  readonly key: Uint8Array;
+  readonly migrated: Migrated | undefined;
+  /** True if the line has the description too. */
+  readonly isFirst: boolean;
 }
 
 /** The number of records that are sampled at each end of an index to learn its types. An index sorts by type first. */
 const SAMPLE_COUNT = 2;
 
-const WAYS_OUT =
-  "import into a new collection, or add --records-only to leave out the indexes and migrations";
+const UNDESCRIBED =
+  "the source lists no indexes or migrations, so each migration of your program will run on these records: if they have passed some, import them into a new collection with --migrated NAMES";
 
 /** Handles a collection's indexes and its records of migrations during one `holdfast import`. */
 export class ImportedCollection {
@@ -50,12 +66,24 @@ export class ImportedCollection {
   readonly #records: FoundCollection["records"];
   #fit: IndexFit | undefined;
   #hasIndexes = false;
+  /** The migrations of `--migrated`. */
+  readonly #stated: Description["migrations"] | undefined;
+  /** The migrations of the source, once they are known. */
+  #passed: PassedMigrations | undefined;
+  /** True if the export that is being read names the migrations in each line. Those of 0.7 and earlier do not. */
+  #isEachNamed = false;
+  /** True if lines were taken before any description, as records that have passed no migration. */
+  #hasUndescribed = false;
+  /** True once the collection has the migrations of `--migrated`. */
+  #hasStated = false;
 
   private constructor({ access, info, records }: FoundCollection, command: CollectionImport) {
     this.#store = info && commandStore(access, info);
     this.#access = access;
     this.#records = records;
     this.#command = command;
+    this.#stated = command.migrated && statedIn(command.migrated);
+    this.#passed = this.#stated && new PassedMigrations(this.#stated);
   }
 
   static async open(found: FoundCollection, command: CollectionImport): Promise<ImportedCollection> {
@@ -69,6 +97,7 @@ export class ImportedCollection {
     const isUnchecked = this.#command.isDryRun && this.#hasIndexes;
     return [
       ...this.#warnings,
+      ...(this.#hasUndescribed && this.#passed === undefined ? [UNDESCRIBED] : []),
       ...(this.#fit?.warnings ?? []),
       ...(isUnchecked ? ["a dry run does not check whether the records are unique, and can be indexed"] : []),
     ];
@@ -95,13 +124,35 @@ export class ImportedCollection {
     this.#fit?.lookAt(parsed, record, typed);
   }
 
-  /** For the lines of an export that does not say which migrations they have passed. @throws {@link UsageError} if that matters. */
-  async checkUndescribed({ where }: SourceRecord): Promise<void> {
-    const [name] = (await this.#store?.read((items) => compareMigrations(items, new Map())))?.surplus ?? [];
-    if (name !== undefined)
-      throw new UsageError(
-        `${where}: the export does not say whether its records have passed the migration "${name}" of "${this.#command.dataset}": keep its first line first, or add --records-only if they have`,
-      );
+  /** Checks that the collection will know which migrations the record of this line has passed. @throws {@link UsageError} */
+  checkLine({ where, key, migrated, isFirst }: ExportLine): Promise<void> | undefined {
+    if (isFirst) this.#isEachNamed = migrated !== undefined && this.#stated === undefined;
+    if (this.#passed === undefined) {
+      if (migrated !== undefined && migrated[0] > 0)
+        throw new UsageError(
+          `${where}: the record has passed ${passedText(migrated)}, but the first line of its export is missing, which lists the migrations: keep that line first, or add ${flagFor(migrated)}`,
+        );
+      return this.#hasUndescribed ? undefined : this.#checkUndescribed(where);
+    }
+    if (migrated === undefined ? !this.#isEachNamed : this.#passed.agrees(key, migrated)) return undefined;
+    const own = migrated ? `has passed ${passedText(migrated)}` : "names no migration that it has passed";
+    const [source, remedy] =
+      this.#stated === undefined
+        ? [
+            "the export before it",
+            "import it with the first line of its own export, or with --migrated NAMES",
+          ]
+        : ["--migrated", "correct that option, or replace it by the first line of the record's export"];
+    throw new UsageError(
+      `${where}: the record ${own}, but ${source} says ${passedText(this.#passed.of(key))}: ${remedy}. Records that have passed different migrations need collections of their own`,
+    );
+  }
+
+  /** Gives the collection the migrations of `--migrated`. Call it before each record, so that a source without any changes nothing. */
+  applyStated(): Promise<unknown> | undefined {
+    if (this.#stated === undefined || this.#hasStated) return undefined;
+    this.#hasStated = true;
+    return this.#adopt(this.#stated, "--migrated");
   }
 
   /** Applies the indexes and migrations that a line of an export describes. A dry run only checks them. @throws {@link UsageError} */
@@ -110,14 +161,23 @@ export class ImportedCollection {
     const description = this.#parse(json, where);
     const { migrations } = description;
     let { indexes } = description;
+    if (this.#stated !== undefined && !isAsStated(migrations, this.#stated))
+      throw new UsageError(
+        `${where} lists other migrations than --migrated: leave that option out, or add --records-only if it is right`,
+      );
     await checkIncluded(this.#access, indexes);
     this.#fit?.trust(indexes.flatMap(({ fields, where = {} }) => [...fields, ...Object.keys(where)]));
+    if (this.#hasUndescribed && this.#passed === undefined && migrations.size > 0)
+      throw new UsageError(
+        `${where} lists migrations, but the lines before it were taken as records that have passed none: put this line first, and import into a new collection`,
+      );
+    const hadRecords = await this.#adopt(migrations, where);
+    this.#passed = new PassedMigrations(
+      Array.from(migrations, ([name, own]) => [name, { ...own, after: own.after && recordKeyOf(own.after) }]),
+    );
+    [this.#isEachNamed, this.#hasStated] = [false, true];
     if (store !== undefined) {
-      const mismatch = await (isDryRun
-        ? store.read((items) => compareMigrations(items, migrations))
-        : store.transact((items) => adoptMigrations(items, migrations)));
-      this.#judge(mismatch, where);
-      if (this.#records !== undefined) this.#records.isRestoring = !mismatch.hasRecords;
+      if (this.#records !== undefined) this.#records.isRestoring = !hadRecords;
       const own = await store.read(readIndexes);
       const taken = indexes.filter((index) => isNameTaken(store, own, index));
       for (const { name } of taken)
@@ -130,6 +190,30 @@ export class ImportedCollection {
     this.notes.push(
       `${isDryRun ? "would restore" : "restored"} ${count} and ${counted(migrations.size, "migration")}`,
     );
+  }
+
+  async #checkUndescribed(where: string): Promise<void> {
+    const [name] = (await this.#store?.read((items) => compareMigrations(items, new Map())))?.surplus ?? [];
+    if (name !== undefined)
+      throw new UsageError(
+        `${where}: the source does not say that its records have passed the migration "${name}" of "${this.#command.dataset}": keep the first line of an export first, or add --records-only if they have passed all of its migrations. If they have not, import them into a new collection`,
+      );
+    this.#hasUndescribed = true;
+  }
+
+  /** Resolves with true if the collection has records, and so keeps its own migrations. */
+  async #adopt(migrations: Description["migrations"], where: string): Promise<boolean> {
+    if (this.#store === undefined) return false;
+    const mismatch = await (this.#command.isDryRun
+      ? this.#store.read((items) => compareMigrations(items, migrations))
+      : this.#store.transact((items) => adoptMigrations(items, migrations)));
+    this.#judge(mismatch, where);
+    return mismatch.hasRecords;
+  }
+
+  /** The options that take the records as they are. */
+  get #recordsOnly(): string {
+    return this.#stated === undefined ? "--records-only" : "--records-only in place of --migrated";
   }
 
   #parse(json: string, where: string): Description {
@@ -152,11 +236,11 @@ export class ImportedCollection {
     const [name] = differing;
     if (hasRecords && name !== undefined)
       throw new UsageError(
-        `${where}: "${dataset}" has records, and the migration "${name}" has not come equally far there and in the export, so some records would pass it twice or never: let it finish in both, ${WAYS_OUT}`,
+        `${where}: "${dataset}" has records, and the migration "${name}" has not come equally far there and in the source, so some records would pass it twice or never: let it finish in both, or import into a new collection; ${this.#recordsOnly} imports records that have its present shape`,
       );
     if (hasRecords && surplus.length > 0)
       throw new UsageError(
-        `${where}: the export is from before the migration "${surplus[0]}", which has run in "${dataset}" and would not return to its records: import it into a new collection, let your program migrate that, and export it from there; --records-only imports records that need no migration`,
+        `${where}: the source is from before the migration "${surplus[0]}", which has run in "${dataset}" and would not return to its records: import it into a new collection, let your program migrate that, and export it from there; ${this.#recordsOnly} imports records that need no migration`,
       );
     for (const other of surplus)
       this.#warnings.add(
@@ -170,9 +254,12 @@ export class ImportedCollection {
     } catch (cause) {
       const isMisfit = hasCode(cause, "ERR_HOLDFAST_NOT_UNIQUE", "ERR_HOLDFAST_NOT_INDEXABLE");
       if (!(cause instanceof RangeError || (cause instanceof HoldfastError && isMisfit))) throw cause;
-      throw new UsageError(`the indexes of the export cannot be added: ${cause.message}; ${WAYS_OUT}`, {
-        cause,
-      });
+      throw new UsageError(
+        `the indexes of the export cannot be added: ${cause.message}; import into a new collection, or add --records-only to leave out the indexes and migrations`,
+        {
+          cause,
+        },
+      );
     }
   }
 
@@ -205,4 +292,37 @@ export class ImportedCollection {
     this.#hasIndexes = indexes.length > 0;
     if (this.#hasIndexes) this.#fit = new IndexFit(indexes);
   }
+}
+
+/** The finished migrations of these names, in their order. @throws {@link UsageError} */
+function statedIn(names: readonly string[]): Description["migrations"] {
+  if (new Set(names).size < names.length) throw new UsageError("--migrated repeats a name");
+  try {
+    const migrations = Object.fromEntries(names.map((name, order) => [name, { isDone: true, order }]));
+    return descriptionOf({ migrations }, "").migrations;
+  } catch (cause) {
+    if (!(cause instanceof TypeError || cause instanceof RangeError)) throw cause;
+    throw new UsageError(`--migrated: ${cause.message}`, { cause });
+  }
+}
+
+function isAsStated(described: Description["migrations"], stated: Description["migrations"]): boolean {
+  return (
+    described.size === stated.size &&
+    [...stated].every(([name, { order }]) => {
+      const own = described.get(name);
+      return own?.isDone === true && (own.order ?? order) === order;
+    })
+  );
+}
+
+function passedText([count, last]: Migrated): string {
+  if (count === 0) return "no migration";
+  return count === 1 ? `the migration "${last}"` : `${count} migrations up to "${last}"`;
+}
+
+function flagFor([count, last]: Migrated): string {
+  return count === 1
+    ? `--migrated ${last}`
+    : `--migrated with the first ${count} names of your program's list, separated by commas`;
 }

@@ -11,12 +11,19 @@ import {
   temporarySnapshotName,
 } from "@holdfast/item-store/internal";
 import { type JournalLoss, PRESENT } from "@holdfast/member/internal";
-import { DESCRIPTION_FIELD, ENCODING_FIELD, ENCODINGS, PLACEHOLDER } from "@holdfast/records/export-form";
+import {
+  DESCRIPTION_FIELD,
+  ENCODING_FIELD,
+  ENCODINGS,
+  MIGRATED_FIELD,
+  PLACEHOLDER,
+} from "@holdfast/records/export-form";
 import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
 import { boundEncodingOf } from "@holdfast/values";
 import type { AccessScan } from "@holdfast/volume-node";
 import { hasEarlierFormat, modeOfCopy, writeWholeFile } from "@holdfast/volume-node/light";
 import type { ExportedPage, Pages } from "../collection/exported-collection.ts";
+import { PassedMigrations } from "../collection/passed-migrations.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { nextIdOf } from "../import/next-id.ts";
 import { pinnedSource } from "../options/find-moments.ts";
@@ -259,9 +266,11 @@ async function writeLines({ info, pages, readNextId }: Source, write: Write): Pr
     ({ description } = page);
     // The dataset's id counter is read after the scan has begun, so it is greater than every id in the exported items.
     const facts = count === 0 && { ...factsOf(await readNextId(), description), [ENCODING_FIELD]: encoding };
+    const positions = Object.entries(description?.migrations ?? {});
+    const passed = positions.length === 0 ? undefined : new PassedMigrations(positions);
     const lines = lastingItems(page).map(
       (entry, index) =>
-        `${JSON.stringify({ ...toExported(entry, read), expiresAtMs: entry.expiresAtMs, ...(index === 0 && facts) })}\n`,
+        `${JSON.stringify({ ...toExported(entry, read), expiresAtMs: entry.expiresAtMs, [MIGRATED_FIELD]: passed?.of(entry.key), ...(index === 0 && facts) })}\n`,
     );
     count += lines.length;
     if (!(await write(lines.join("")))) break;

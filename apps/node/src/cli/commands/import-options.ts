@@ -27,6 +27,8 @@ interface ImportFlags
   readonly types: readonly string[];
   readonly replace?: boolean;
   readonly recordsOnly?: boolean;
+  readonly migrated?: string;
+  readonly dropTypes?: boolean;
   readonly skipInvalid?: boolean;
   readonly skipped?: string;
   readonly dryRun?: boolean;
@@ -69,6 +71,7 @@ export function addImportCommand(program: Command): void {
     )
     .option("--prefix <text>", "put this before every key, e.g. user/")
     .option("--replace", "overwrite other values that have the same keys; the last record of a key stays")
+    .option("--drop-types", "with --replace: let plain JSON replace stored types, such as dates")
     .option("--value <field>", "store this field or column in place of the whole record")
     .addOption(
       new Option(
@@ -121,6 +124,7 @@ export function addImportCommand(program: Command): void {
     )
     .option("--time-zone <zone>", "with --types: for times without one, e.g. UTC, +01:00 or Europe/Berlin")
     .option("--records-only", "leave out the indexes and migrations in the export of a collection")
+    .option("--migrated <names>", "the migrations that the records have passed, in their order, with commas")
     .option("--skip-invalid", "continue after invalid records, and list them in SOURCE.skipped.jsonl")
     .option("--skipped <file>", "list them in this new file; implies --skip-invalid")
     .option("--dry-run", "read and check the whole source, show the first items, store nothing")
@@ -149,6 +153,8 @@ export function addImportCommand(program: Command): void {
         types: typeOptions(flags),
         replaces: flags.replace === true,
         isRecordsOnly: flags.recordsOnly === true,
+        migrated: flags.migrated?.split(/[,\s]+/).filter((name) => name !== ""),
+        dropsTypes: flags.dropTypes === true,
         batchCount: parseCount("--batch", flags.batch, { least: 1, most: BATCH_COUNT_MAX }),
         skipsInvalid: skipInvalid || skipped !== undefined,
         skippedPath: skipped,

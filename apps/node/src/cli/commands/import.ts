@@ -11,6 +11,7 @@ import {
   isPlaceholder,
   type ItemRule,
   KeyTally,
+  migratedIn,
   recordsOf,
   shortened,
   type SourceNotes,
@@ -39,7 +40,7 @@ import { skippedPathFor, SkippedRecords } from "../import/skipped-records.ts";
 import { adoptEncoding } from "../import/source-encoding.ts";
 import { openFileInput } from "../input/file-input.ts";
 import { propertiesIn, type ValueForm } from "../input/readable-items.ts";
-import { type FormatCheck, formatCheckOf } from "../input/stored-format.ts";
+import { type FormatCheck, formatCheckOf, jobCheckOf } from "../input/stored-format.ts";
 import { valueBytesMaxOf } from "../input/value-input.ts";
 import { type ExportedRecord, toExported } from "../options/record-format.ts";
 import { withByteProgress } from "../output/byte-progress.ts";
@@ -61,6 +62,10 @@ export interface ImportCommand extends SourceOptions, ItemsPlace {
   readonly replaces: boolean;
   /** Leaves out the indexes and migrations of an export. */
   readonly isRecordsOnly: boolean;
+  /** The migrations that all records of the source have passed. */
+  readonly migrated: readonly string[] | undefined;
+  /** True if a record may replace a part that has a type, such as a date, by plain JSON. */
+  readonly dropsTypes: boolean;
   /** The number of records that the import writes in one transaction. */
   readonly batchCount: number;
   readonly skipsInvalid: boolean;
@@ -158,8 +163,8 @@ class ImportRun {
   readonly #rehearsed = new KeyTally();
   readonly #sample: ExportedRecord[] = [];
   #count = 0;
-  /** `isExport`: the source has lines in the form of an export. `isCollection`: one of those lines has described a collection. */
-  readonly #seen = { isExport: false, isCollection: false };
+  /** `hasFirstLine`: a line has begun an export, whose values name all their types. `isCollection`: such a line has described a collection. */
+  readonly #seen = { hasFirstLine: false, isCollection: false };
   readonly #longestBytes: number;
   /** The length of the longest value that this volume accepts, once it is known. */
   #valueBytesMax: number | undefined;
@@ -173,6 +178,10 @@ class ImportRun {
     this.#importer = new Importer(target.destination, {
       ...command,
       isSame: (stored, value) => values.isSame(stored, value),
+      lostType: (stored, { value, record }) =>
+        command.dropsTypes || (this.#seen.hasFirstLine && this.#isExportLine(record))
+          ? undefined
+          : values.lostType(stored, value),
       onRefused: (record, error) => this.#refuse(record, error),
     });
     this.#longestBytes = valueBytesMaxOf(reach);
@@ -185,6 +194,7 @@ class ImportRun {
     // A dry run writes nothing, so this read of an arbitrary key makes it fail if the dataset does not exist.
     if (isDryRun && this.#target.collection === undefined) await access.get(dataset, Uint8Array.of(0));
     let checkFormat: FormatCheck | undefined;
+    const checkJob = isDryRun ? undefined : await jobCheckOf(access, dataset);
     try {
       for await (const record of recordsOf(text, this.#command, this.#notes, this.#longestBytes)) {
         if (record.text.length > SHORT_LENGTH) this.#valueBytesMax ??= await valueLimitOf(access);
@@ -202,10 +212,14 @@ class ImportRun {
           await this.#restore(description, record, signal);
         }
         const isItem = !this.#isPlaceholder(record);
-        if (!this.#seen.isExport && isItem && this.#isExportLine(record)) await this.#beginExport(record);
         const change = isItem ? this.#changeOf(record) : undefined;
         if (change?.exact !== undefined && !isDryRun)
           (checkFormat ??= await formatCheckOf(access))(change.exact, record.where);
+        if (change !== undefined) checkJob?.(change, record.where);
+        const checking = change && this.#checkLine(change, description !== undefined);
+        if (checking !== undefined) await checking;
+        const applying = change && this.#target.collection?.applyStated();
+        if (applying !== undefined) await applying;
         const nextId = (isItem ? change : toChange(record, 0, this.#rule))?.nextId;
         // The id counter is raised before the items are written. Otherwise an interrupted import could leave items that
         // a new id would overwrite.
@@ -284,6 +298,7 @@ class ImportRun {
   }
 
   async #adopt(access: CommandAccess, encoding: string, { where }: SourceRecord): Promise<void> {
+    this.#seen.hasFirstLine = true;
     this.#target.values.follow(await adoptEncoding(access, this.#command, { encoding, where }), encoding);
   }
 
@@ -296,9 +311,14 @@ class ImportRun {
     return isExportedItem(record, this.#rule) && hasTextValue(record);
   }
 
-  async #beginExport(record: SourceRecord): Promise<void> {
-    this.#seen.isExport = true;
-    if (!this.#command.isRecordsOnly) await this.#target.collection?.checkUndescribed(record);
+  #checkLine({ key, record }: PendingChange, isFirst: boolean): Promise<void> | undefined {
+    const { collection } = this.#target;
+    if (collection === undefined || this.#command.isRecordsOnly || !isExportedItem(record, this.#rule))
+      return undefined;
+    const migrated = migratedIn(record);
+    return migrated === undefined && !hasTextValue(record)
+      ? undefined
+      : collection.checkLine({ where: record.where, key, migrated, isFirst });
   }
 
   #typedFor({ exact }: ImportedChange, record: SourceRecord): TypedFields | undefined {
@@ -315,7 +335,7 @@ class ImportRun {
    * --skip-invalid, because the migrations would be lost.
    */
   async #restore(description: string, record: SourceRecord, signal: AbortSignal): Promise<void> {
-    this.#seen.isExport = this.#seen.isCollection = true;
+    this.#seen.hasFirstLine = this.#seen.isCollection = true;
     if (!this.#command.isRecordsOnly) await this.#target.collection?.restore(description, record, signal);
   }
 
@@ -323,17 +343,12 @@ class ImportRun {
     return isExportedItem(record, this.#rule) && isPlaceholder(record);
   }
 
-  /** The warning if only one of source and target is a collection. */
+  /** The warning if the source is a collection, and the target is not. */
   #leftOut(): readonly string[] {
-    const [{ isExport, isCollection }, { dataset, isRecordsOnly }] = [this.#seen, this.#command];
-    if (isRecordsOnly || !isExport || isCollection === (this.#target.collection !== undefined)) return [];
-    if (isCollection)
-      return [
-        `the source is a collection, but "${dataset}" is a plain dataset, which has no indexes or migrations: --collection NAME restores them`,
-      ];
-    if (this.#count === 0) return [];
+    const { dataset, isRecordsOnly } = this.#command;
+    if (isRecordsOnly || !this.#seen.isCollection || this.#target.collection !== undefined) return [];
     return [
-      `the source lists no indexes or migrations, like all exports of 0.4: each migration that "${dataset}" has not finished will run on these records, also if they have passed it before`,
+      `the source is a collection, but "${dataset}" is a plain dataset, which has no indexes or migrations: --collection NAME restores them`,
     ];
   }
 
@@ -391,6 +406,10 @@ async function targetOf(
 ): Promise<Target> {
   const { form, rule, keyPrefix: prefix } = command;
   const { name: dataset } = writtenDataset(command.dataset);
+  if (collection === undefined && command.migrated !== undefined)
+    throw new UsageError(
+      `--migrated is for a collection, but "${dataset}" is a plain dataset: add --collection NAME`,
+    );
   const isMissing = collection !== undefined && collection.info === undefined;
   const properties = isMissing ? COLLECTION_PROPERTIES : await propertiesIn(access, command);
   const rehearsed = async (): Promise<Destination> => {

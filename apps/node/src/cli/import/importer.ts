@@ -25,6 +25,8 @@ export interface ImporterOptions {
   readonly skipsInvalid: boolean;
   /** True if programs read the same from both. */
   readonly isSame: (stored: Uint8Array, value: Uint8Array) => boolean;
+  /** The refusal of a change that would turn a stored type into plain JSON. */
+  readonly lostType: (stored: Uint8Array, change: PendingChange) => UsageError | undefined;
   /** Gets each record that is not written. It must throw unless invalid records are skipped. */
   readonly onRefused: (record: SourceRecord, error: HoldfastError) => void;
 }
@@ -32,7 +34,7 @@ export interface ImporterOptions {
 /** What becomes of a batch. */
 interface Verdict {
   readonly puts: readonly PendingChange[];
-  readonly refused: readonly PendingChange[];
+  readonly refused: readonly (readonly [SourceRecord, UsageError])[];
   readonly acceptedCount: number;
   readonly replacedCount: number;
 }
@@ -140,7 +142,7 @@ export class Importer {
     }
     this.#acknowledgedCount += verdict.acceptedCount;
     if (this.#replacedCount !== undefined) this.#replacedCount += verdict.replacedCount;
-    for (const change of verdict.refused) this.#options.onRefused(change.record, keyTaken(change));
+    for (const [record, error] of verdict.refused) this.#options.onRefused(record, error);
   }
 
   async #commit(batch: readonly PendingChange[]): Promise<Verdict> {
@@ -160,14 +162,9 @@ export class Importer {
 
   #judge(batch: readonly PendingChange[], stored: Stored): Verdict {
     const { replaces, skipsInvalid, isSame } = this.#options;
-    if (replaces) {
-      const replacedCount = batch.filter(
-        ({ isRepeated }, at) => !isRepeated && stored[at] !== undefined,
-      ).length;
-      return { puts: batch, refused: [], acceptedCount: batch.length, replacedCount };
-    }
+    if (replaces) return this.#judgeReplacing(batch, stored);
     const [puts, nowMs] = [new Map<string, PendingChange>(), wallClockMs()];
-    const refused: PendingChange[] = [];
+    const refused: [SourceRecord, UsageError][] = [];
     let acceptedCount = 0;
     for (const [at, change] of batch.entries()) {
       const name = change.key.toString("latin1");
@@ -175,7 +172,7 @@ export class Importer {
       // Writing a record that has expired would delete the present value.
       if ((change.expiresAtMs ?? Infinity) > nowMs) {
         if (present !== undefined && !isSame(present, change.value)) {
-          refused.push(change);
+          refused.push([change.record, keyTaken(change)]);
           if (skipsInvalid) continue;
           break;
         }
@@ -184,5 +181,23 @@ export class Importer {
       acceptedCount += 1;
     }
     return { puts: [...puts.values()], refused, acceptedCount, replacedCount: 0 };
+  }
+
+  #judgeReplacing(batch: readonly PendingChange[], stored: Stored): Verdict {
+    const puts: PendingChange[] = [];
+    const refused: [SourceRecord, UsageError][] = [];
+    let replacedCount = 0;
+    for (const [at, change] of batch.entries()) {
+      const present = stored[at];
+      const error = present && this.#options.lostType(present, change);
+      if (error !== undefined) {
+        refused.push([change.record, error]);
+        if (this.#options.skipsInvalid) continue;
+        break;
+      }
+      puts.push(change);
+      if (present !== undefined && !change.isRepeated) replacedCount += 1;
+    }
+    return { puts, refused, acceptedCount: puts.length, replacedCount };
   }
 }

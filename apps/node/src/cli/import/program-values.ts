@@ -6,13 +6,20 @@ import {
   type KeyRule,
   lossIn,
   lossText,
+  shortened,
   type SourceRecord,
   typesOption,
 } from "@holdfast/records";
 import { UsageError } from "@holdfast/text";
 import { MARK, problemOfItem, recordedEncodingOf, shownEncodingOf, toTypedJson } from "@holdfast/values";
 import { itemCheckFor, type Properties, type ValueForm, valueInForm } from "../input/readable-items.ts";
-import { packed, structuredValueOf } from "../output/structured-text.ts";
+import {
+  JSON_READER,
+  packed,
+  readerOfEncoding,
+  structuredValueOf,
+  type ValueReader,
+} from "../output/structured-text.ts";
 
 /** What is known of the dataset that an import fills. */
 export interface ImportTarget {
@@ -41,6 +48,7 @@ export class ProgramValues {
   /** True once an export has said that its values are JSON. They come back as they were, whatever programs make of them. */
   #isExportOfJson = false;
   #hasQuoted = false;
+  #reader: ValueReader = JSON_READER;
 
   constructor(target: ImportTarget) {
     this.#target = target;
@@ -53,6 +61,7 @@ export class ProgramValues {
     this.#isRecorded = shownEncodingOf(properties) !== undefined;
     const isRead = this.#isRecorded ? recordedEncodingOf(properties) === "json" : isFolder || isCollection;
     this.isJson = form === "checked" && isRead;
+    this.#reader = isCollection ? JSON_READER : readerOfEncoding(shownEncodingOf(properties));
     this.#isExportOfJson = exported === "json";
     this.#check = itemCheckFor(dataset, form === "raw" ? {} : properties);
   }
@@ -93,6 +102,30 @@ export class ProgramValues {
     if (known === undefined || !isDeepStrictEqual(known, other)) return false;
     // That comparison takes all values of one type of Temporal for equal.
     return stored[0] !== MARK || isDeepStrictEqual(toTypedJson(known).plain, toTypedJson(other).plain);
+  }
+
+  /** The refusal of a value that has plain JSON where the stored one has a type. A part that it removes or makes null is not converted. */
+  lostType(stored: Uint8Array, value: Uint8Array): UsageError | undefined {
+    const notes = this.#target.form === "raw" ? undefined : this.#reader.typed(stored)?.notes;
+    if (notes === undefined || notes.length === 0) return undefined;
+    const typed = JSON_READER.typed(value);
+    const [plain, named] = [typed ? JSON.parse(typed.json) : plainValueOf(value), new Map(typed?.notes)];
+    const lost = notes.find(([path, type]) => {
+      if (named.has(path) || type === "-0" || type === "undefined") return false;
+      const part = partAt(plain, path);
+      // The type "number" stands for NaN and the infinities, which any other number may replace.
+      return part !== undefined && part !== null && typeof part !== type;
+    });
+    if (lost === undefined) return undefined;
+    const [path, type] = lost;
+    const place = path === "" ? "" : ` at ${JSON.stringify(shortened(path, 60))}`;
+    const remedy =
+      type === "Date" || type === "bigint"
+        ? `give its field the type ${type.toLowerCase()} in --types`
+        : "import the JSON lines of an export, which name the types";
+    return new UsageError(
+      `the stored value has the type ${type}${place}, and the record would replace it by plain JSON: ${remedy}, or add --drop-types`,
+    );
   }
 
   #structured(change: ImportedChange): ImportedChange {
@@ -165,4 +198,24 @@ function exactValueOf(bytes: Uint8Array): unknown {
     return structured;
   const json = Buffer.from(bytes).toString();
   return lossIn(json) === undefined ? JSON.parse(json) : undefined;
+}
+
+function plainValueOf(bytes: Uint8Array): unknown {
+  const text = Buffer.from(bytes).toString();
+  return problemOfItem("json", { key: new Uint8Array(), value: bytes }) === undefined
+    ? JSON.parse(text)
+    : text;
+}
+
+/** The part to which the path of a type leads. */
+function partAt(value: unknown, path: string): unknown {
+  let part = value;
+  for (const step of path.split("/").slice(1)) {
+    const name = step.replaceAll(/~(?:[01]|u(\w{4}))/g, (escape, code?: string) =>
+      code === undefined ? "~/".charAt(Number(escape[1])) : String.fromCharCode(Number.parseInt(code, 16)),
+    );
+    if (typeof part !== "object" || part === null || !Object.hasOwn(part, name)) return undefined;
+    part = Reflect.get(part, name);
+  }
+  return part;
 }

@@ -2,7 +2,7 @@
 import { olderProcessesIn } from "@holdfast/member/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { readFormat } from "@holdfast/remote/internal";
-import { checkFormat, copyOf, type FormatState } from "@holdfast/values";
+import { checkFormat, copyOf, type FormatState, lostByJson, problemOfItem } from "@holdfast/values";
 import type { CommandAccess } from "@holdfast/volume-node/light";
 
 /** Checks values against the format of a volume. @throws `UpgradePendingError` */
@@ -33,8 +33,39 @@ export async function checkIncluded(
     checkFormat(await formatOf(access), `the index "${index.name}" has included fields`);
 }
 
+/**
+ * Resolves with a check of the items of a queue, if a worker of 0.7 may read them. It would take a map for a list of pairs
+ * (docs/internals/formats/queues.md#values-of-programs). The check throws `UpgradePendingError`.
+ */
+export async function jobCheckOf(
+  access: CommandAccess,
+  dataset: string,
+): Promise<((item: { readonly key: Buffer; readonly value: Buffer }, where: string) => void) | undefined> {
+  const format = dataset.startsWith("queues/") ? await formatOf(access) : undefined;
+  if (format?.olderProcesses === undefined) return undefined;
+  return ({ key, value }, where) => {
+    const [name, whole] = [key.toString(), value.toString()];
+    if (!isJson(whole)) return;
+    const texts = [whole];
+    // Data and results are items of their own. Tickets, schedules and events have such values as strings.
+    if (!/^q\/(data|again\/data|value)\//.test(name))
+      JSON.parse(whole, (_field, part: unknown) => {
+        if (typeof part === "string" && isJson(part)) texts.push(part);
+      });
+    const takesGaps = !/^q\/(data|again\/data|schedule)\//.test(name);
+    for (const text of texts) {
+      const lost = lostByJson(text, { takesGaps });
+      checkFormat(format, lost && `${where}: a value of a job has ${lost}`);
+    }
+  };
+}
+
 async function formatOf(access: CommandAccess): Promise<FormatState> {
   // A member of release 0.7 denies the call, because it does not know it.
   const report = await unlessCode(access.call(readFormat, {}), "ERR_HOLDFAST_CLIENT_DENIED");
   return { olderProcesses: olderProcessesIn(report ?? {}) };
+}
+
+function isJson(text: string): boolean {
+  return problemOfItem("json", { key: new Uint8Array(), value: Buffer.from(text) }) === undefined;
 }

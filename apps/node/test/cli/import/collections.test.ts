@@ -87,8 +87,8 @@ test("export and import give the same records, indexes and finished migrations",
   expect(await copy.check()).toMatchObject({ entriesCount: 3, problemsCount: 0 });
   const lines = (await readFile(`${shop.folder}.file`, "utf8")).trim().split("\n");
   expect(lines.map((line) => Object.keys(JSON.parse(line)))).toEqual([
-    ["key", "value", "holdfast:types", "holdfast:collection"],
-    ["key", "value"],
+    ["key", "value", "holdfast:types", "holdfast:migrated", "holdfast:collection"],
+    ["key", "value", "holdfast:migrated"],
   ]);
 });
 
@@ -145,9 +145,9 @@ test("an import keeps the order of the migrations, and an open handle that does 
 
   await shop.run("import FILE --collection copy");
 
-  const refusal = { code: "ERR_HOLDFAST_MIGRATION_LIST", facts: { migration: "10" } };
-  await expect(older.get("rug")).rejects.toMatchObject(refusal);
-  await expect(shop.db.collection("copy", { migrations: [two, ten] })).rejects.toMatchObject(refusal);
+  const unlisted = { code: "ERR_HOLDFAST_MIGRATION_LIST", facts: { migration: "10" } };
+  await expect(older.get("rug")).rejects.toMatchObject(unlisted);
+  await expect(shop.db.collection("copy", { migrations: [two, ten] })).rejects.toMatchObject(unlisted);
   expect(await (await shop.db.collection("copy", { migrations: [ten, two] })).get("rug")).toMatchObject({
     price: 90_000,
   });
@@ -179,7 +179,12 @@ test("an unfinished migration goes on where it was, also behind a prefix", LONG,
     }),
   ).rejects.toThrow("cancelled");
   await shop.run("export FILE --collection products");
-  expect(await readFile(`${shop.folder}.file`, "utf8")).toContain('"after":"k');
+  const exported = await readFile(`${shop.folder}.file`, "utf8");
+  expect(exported).toContain('"after":"k');
+  const mixed = exported.slice(exported.indexOf("\n") + 1);
+  expect((await shop.load(mixed, "--collection part --migrated cents")).stderr).toMatch(
+    /has passed no migration, but --migrated says the migration "cents"/,
+  );
 
   await shop.run("import FILE --collection copy --prefix z/");
 
@@ -232,6 +237,166 @@ test("an older export does not mix euros with cents, also without its first line
   expect(await shop.load(migrated.stdout, "--collection products")).toMatchObject({ code: 0, stderr: "" });
   expect(await shop.prices("products")).toEqual([700, 900]);
 });
+
+/** The lines of the products, once they have passed these migrations. */
+async function linesAfter(shop: Shop, ...migrations: (typeof CENTS)[]): Promise<string[]> {
+  await shop.db.collection("products", { migrations });
+  return (await shop.run("export - --collection products")).stdout.split(/(?<=\n)/);
+}
+
+const refusal = (words: string | RegExp): object => ({ code: 2, stderr: expect.stringMatching(words) });
+const QUIET = { code: 0, stderr: "" };
+const TAX = {
+  name: "tax",
+  change: (product: Product): Product => ({ ...product, price: product.price + 1 }),
+};
+
+test("900 cents do not become 90,000 when a filter has dropped the first line of their export", async () => {
+  await using shop = await shopNamed("filtered");
+  const [, rug = ""] = await linesAfter(shop, CENTS);
+
+  for (const flags of ["copy", "copy --dry-run", "copy --skip-invalid", "products --replace"])
+    expect(await shop.load(rug, `--collection ${flags}`)).toMatchObject(
+      refusal(/passed the migration "cents".*add --migrated cents/),
+    );
+
+  for (const name of ["copy", "copy", "products"])
+    expect(await shop.load(rug, `--collection ${name} --migrated cents`)).toMatchObject({ code: 0 });
+  expect([await shop.prices("copy"), await shop.prices("products")]).toEqual([[900], [700, 900]]);
+});
+
+test("lines that were sorted, split or parsed by a script pass no migration twice", LONG, async () => {
+  await using shop = await shopNamed("sorted");
+  const [lamp = "", rug = ""] = await linesAfter(shop, CENTS, TAX);
+  const parsed = JSON.stringify({ ...JSON.parse(rug), value: { price: 901 } }, undefined, 2);
+
+  for (const source of [rug + lamp, parsed])
+    expect(await shop.load(source, "--collection sorted")).toMatchObject(refusal('2 migrations up to "tax"'));
+  for (const names of ["tax", "cents", "cents,vat", "cents,tax,vat"])
+    expect(await shop.load(rug, `--collection sorted --migrated ${names}`)).toMatchObject(
+      refusal("but --migrated says"),
+    );
+  expect(await shop.load(lamp, "--collection sorted --migrated tax,cents")).toMatchObject(
+    refusal("lists other migrations than --migrated"),
+  );
+
+  expect(await shop.load(rug + lamp, "--collection sorted --migrated cents,tax")).toMatchObject(QUIET);
+  for (const part of [rug, lamp])
+    expect(await shop.load(part, "--collection split --migrated cents,tax")).toMatchObject(QUIET);
+  for (const name of ["sorted", "split"]) {
+    const copy = await shop.db.collection<Product>(name, { migrations: [CENTS, TAX] });
+    expect(await all(copy.scan())).toEqual(await all(shop.products.scan()));
+    expect(await copy.indexes()).toHaveLength(2);
+  }
+});
+
+test("concatenated files do not put euros among cents, or cents among euros", LONG, async () => {
+  await using shop = await shopNamed("joined");
+  const [[oldLamp = "", oldRug = ""], [lamp = "", rug = ""]] = [
+    await linesAfter(shop),
+    await linesAfter(shop, CENTS),
+  ];
+
+  expect([
+    await shop.load(lamp + oldRug, "--collection one"),
+    await shop.load(oldLamp + rug, "--collection two"),
+    await shop.load(oldRug + lamp, "--collection three"),
+    await shop.load(lamp + rug + lamp + rug, "--collection four"),
+  ]).toMatchObject([
+    refusal("line 2: the record names no migration"),
+    refusal(
+      'line 2: the record has passed the migration "cents", but the export before it says no migration',
+    ),
+    refusal("line 2 lists migrations"),
+    QUIET,
+  ]);
+  expect(await Array.fromAsync(["one", "two", "three", "four"], (name) => shop.prices(name))).toEqual([
+    [700],
+    [700],
+    [900],
+    [700, 900],
+  ]);
+});
+
+test("--migrated does not mix its records with those of fewer or more migrations", LONG, async () => {
+  await using shop = await shopNamed("stated");
+  const load = (flags: string): Promise<Result> =>
+    shop.load("id,price\nvase,500\n", `--key id --types price=number ${flags}`);
+  await (await shop.db.collection("taxed", { migrations: [CENTS, TAX] })).put("pot", { price: 101 });
+  await shop.db.collection("empty", { migrations: [CENTS, TAX] });
+
+  expect([
+    await load("--collection products --migrated cents"),
+    await load("--collection taxed --migrated cents"),
+    await load("--collection empty --migrated cents"),
+    await load("--collection table --migrated cents"),
+    await load("--collection bad --migrated cents,cents"),
+    await load("--collection bad --migrated ce/nts"),
+    await load("--migrated cents"),
+  ]).toMatchObject([
+    refusal('"cents" has not come equally far.*in place of --migrated'),
+    refusal('from before the migration "tax"'),
+    { code: 0, stderr: expect.stringContaining('"tax", so it runs again') },
+    QUIET,
+    refusal("repeats a name"),
+    refusal("the name of a migration"),
+    refusal("is for a collection"),
+  ]);
+  const filled = await shop.db.collection<Product>("empty", { migrations: [CENTS, TAX] });
+  expect([(await filled.get("vase"))?.price, await shop.prices("table")]).toEqual([501, [500]]);
+});
+
+test("the lines of an export of 0.7, which name no migrations, keep their cents", LONG, async () => {
+  await using shop = await shopNamed("released");
+  const [lamp = "", rug = ""] = (await linesAfter(shop, CENTS)).map((line) =>
+    line.replace(',"holdfast:migrated":[1,"cents"]', ""),
+  );
+
+  expect([
+    await shop.load(lamp + rug, "--collection whole"),
+    await shop.load(rug, "--collection part --migrated cents"),
+    await shop.load(rug, "--collection whole"),
+    await shop.load(rug, "--collection whole --records-only"),
+    await shop.load(rug + lamp, "--collection sorted"),
+  ]).toMatchObject([QUIET, QUIET, refusal("--records-only"), { code: 0 }, refusal("put this line first")]);
+  expect([await shop.prices("whole"), await shop.prices("part")]).toEqual([[700, 900], [900]]);
+});
+
+test.each(["collection", "dataset"] as const)(
+  "a table that replaces the values of a %s does not turn their dates into text",
+  LONG,
+  async (kind) => {
+    await using shop = await shopNamed(`dates-of-${kind}`);
+    const tasks = kind === "dataset" ? await shop.db.dataset("tasks") : await shop.db.collection("tasks");
+    const [at, text] = [new Date(0), new Date(0).toISOString()];
+    await tasks.put("a", { id: "a", at: "soon" });
+    const early = (await shop.run(`export - --${kind} tasks`)).stdout;
+    await tasks.put("a", { id: "a", at, "due/~": at });
+    const load = (row: string, flags = ""): Promise<Result> =>
+      shop.load(`id,at,due/~\n${row}\n`, `--${kind} tasks --key id --replace${flags}`);
+
+    expect([
+      await load(`a,${text},${text}`),
+      await load(`a,${text},${text}`, " --dry-run"),
+      await load(`a,${text},${text}`, " --types at=date"),
+      await load(`a,${text},${text}\nb,,`, " --skipped FILE-left"),
+    ]).toMatchObject([
+      refusal('line 2: .*type Date at "/at".*--types.*--drop-types'),
+      refusal("--drop-types"),
+      refusal('at "/due~1~0"'),
+      { code: 0, stderr: expect.stringContaining("skipped 1") },
+    ]);
+    expect([await tasks.get("a"), await tasks.has("b")]).toEqual([{ id: "a", at, "due/~": at }, true]);
+
+    expect(await load(`a,${text},-`, " --types at=date --null -")).toMatchObject({ code: 0 });
+    expect(await tasks.get("a")).toEqual({ id: "a", at, "due/~": null });
+    expect(await load(`a,${text},`, " --drop-types")).toMatchObject({ code: 0 });
+    expect(await tasks.get("a")).toMatchObject({ at: text });
+    await tasks.put("a", { at });
+    expect(await shop.load(early, `--${kind} tasks --replace`)).toMatchObject(QUIET);
+    expect(await tasks.get("a")).toEqual({ id: "a", at: "soon" });
+  },
+);
 
 test("an import adds missing indexes, and keeps those of the collection", LONG, async () => {
   await using shop = await shopNamed("indexes");
