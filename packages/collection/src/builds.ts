@@ -112,7 +112,7 @@ export function redeclarer(store: CollectionStore): (declared: readonly Declared
       // Rebuilding the missing index has failed on an existing record that does not fit it. The error is wrapped, so
       // that the program does not blame the record that it is writing.
       const { collection, index } = cause.facts;
-      const reason = `was removed, and cannot be built again: ${cause.message}; correct that record through a handle without the index`;
+      const reason = `was removed, and cannot be built again: ${cause.message}; correct that record through a handle with anyShape: true`;
       throw new IndexError("ERR_HOLDFAST_INDEX_UNKNOWN", { collection, index }, reason, { cause });
     }
   };

@@ -52,7 +52,7 @@ export function describeIndexes(definitions: Uint8Array | undefined): object {
 /** The positions of the migrations, from their stored items. In the result, `after` is the key of a record, and not of its item. */
 export function describeMigrations(items: readonly Item[]): object {
   return Object.fromEntries(
-    Array.from(begunIn(items), ([name, { after, ...rest }]) => [
+    Array.from(begunIn(items), ([name, { after, beside: _beside, ...rest }]) => [
       name,
       { ...rest, after: after && recordKeyOf(after) },
     ]),
@@ -128,7 +128,7 @@ function positionOf(name: string, given: MigrationPosition, keyPrefix: string): 
     isDone = false,
     after,
     order,
-  } = optionsOf<Partial<MigrationPosition>>(given, checks, place);
+  } = optionsOf<Partial<Omit<MigrationPosition, "beside">>>(given, checks, place);
   if (isDone === (after !== undefined))
     throw new TypeError(`${place} needs either "isDone": true, or the last migrated key as "after"`);
   return after === undefined

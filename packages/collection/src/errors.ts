@@ -148,7 +148,7 @@ export class MigrationListError extends HoldfastError<"ERR_HOLDFAST_MIGRATION_LI
   ) {
     const reason =
       listed === undefined
-        ? `but this program does not list it, so it may misread the records: start a release that lists it, as { name: "${facts.migration}", upcoming: true } if it copes with both shapes`
+        ? `but this program does not list it, so it may misread the records: start a release that lists it, as { name: "${facts.migration}", upcoming: true } if it copes with both shapes. A call without options has the list of an earlier call on the same database, and a tool passes anyShape: true`
         : `as migrations[${order}], but this program lists "${listed}" there: keep the names and the order of the migrations that have run, and add new ones at the end`;
     const message = `the migration "${facts.migration}" has begun in "${facts.collection}"${listed === undefined ? "," : ""} ${reason}`;
     super("ERR_HOLDFAST_MIGRATION_LIST", "usage", visible(message), facts);
@@ -169,6 +169,8 @@ export class MigrationFailedError extends RecordError<
   }
 }
 
+const RESULTS_LOST = "the results of its rehearsal were lost while this process was paused or cut off";
+
 /** A migration has passed its rehearsal, and has then stopped. The records that it has converted keep their new shape. */
 export class MigrationStoppedError extends HoldfastError<
   "ERR_HOLDFAST_MIGRATION_STOPPED",
@@ -176,28 +178,37 @@ export class MigrationStoppedError extends HoldfastError<
 > {
   static override readonly name: string = "MigrationStoppedError";
 
-  /** @param options.isFinished - True if only the build of the new indexes is missing. */
+  /**
+   * @param options - Absent if the results of the rehearsal were lost. `isFinished` is true if only the build of the new indexes is missing.
+   */
   constructor(
     facts: MigrationFacts & { readonly doneCount: number },
-    { cause, isFinished }: { readonly cause: HoldfastError; readonly isFinished: boolean },
+    { cause, isFinished }: { readonly cause?: HoldfastError; readonly isFinished?: boolean } = {},
   ) {
     const { collection, migration, doneCount } = facts;
-    const state = isFinished
-      ? "is finished, but its new indexes are not"
-      : `has stopped after ${doneCount} records`;
+    const state =
+      isFinished === true
+        ? "is finished, but its new indexes are not"
+        : `has stopped after ${doneCount} records`;
     const step =
       cause instanceof RecordError
-        ? `correct that record through db.collection("${collection}") without options, or correct the function`
-        : "remove the cause";
+        ? `correct that record through db.collection("${collection}", { anyShape: true }), or correct the function`
+        : cause === undefined
+          ? "end this process, whose functions may remember the rehearsal"
+          : "remove the cause";
     // The message of a refused step says that the call had no effect, which is not true of the whole migration.
-    const reason = cause instanceof RecordError || !isError(cause.cause) ? cause : cause.cause;
-    const message = `the migration "${migration}" of "${collection}" ${state} (${reason.message}). The converted records keep their new shape, so only a release that lists it can start: ${step}, and start this release again, which goes on from there`;
+    const reason = cause instanceof RecordError || !isError(cause?.cause) ? cause : cause.cause;
+    const rest =
+      doneCount === 0
+        ? "Nothing was written"
+        : "The converted records keep their new shape, so only a release that lists it can start";
+    const message = `the migration "${migration}" of "${collection}" ${state} (${reason?.message ?? RESULTS_LOST}). ${rest}: ${step}, and start this release again, which goes on from there`;
     super(
       "ERR_HOLDFAST_MIGRATION_STOPPED",
-      cause.category === "retry" ? "io" : cause.category,
+      cause === undefined || cause.category === "retry" ? "io" : cause.category,
       visible(message),
       facts,
-      { cause },
+      cause && { cause },
     );
   }
 }

@@ -12,7 +12,7 @@ import { isNotes } from "./declared.ts";
 import { type Index, named, readIndexes, writeIndexes } from "./definitions.ts";
 import { NotUniqueError } from "./errors.ts";
 import { indexEntriesOf, type IndexEntry, moveEntries } from "./index-entries.ts";
-import { ENTRIES, newId, readJson, RECORDS } from "./layout.ts";
+import { decodeRecord, ENTRIES, newId, readJson, RECORDS } from "./layout.ts";
 import { dropSparseNotes } from "./left-out.ts";
 import { type Pass, type PassStep, type Position, runPass, shippedBytesOf } from "./pass.ts";
 import type { CollectionStore, Reads, Subject, Writes } from "./ports.ts";
@@ -44,7 +44,7 @@ export async function fillIndexes(
   const report = (doneCount: number): void => {
     // The reported progress never falls, although a build may start over at the first record to look for duplicates.
     reportedCount = Math.max(reportedCount, doneCount);
-    onProgress?.({ task: "build", names, doneCount: reportedCount });
+    onProgress?.({ collection: store.name, task: "build", names, doneCount: reportedCount });
   };
   const stepOf =
     (isBlind: boolean): Pass["stepIn"] =>
@@ -78,7 +78,8 @@ function stepOver(store: CollectionStore, items: Writes, { build, own, isBlind, 
   const wanted: IndexEntry[] = [];
   let isCountable = true;
   return {
-    visit(record) {
+    visit({ key, bytes, expiresAtMs }) {
+      const record = { key, value: decodeRecord(key, bytes), expiresAtMs };
       let sizeBytes = 0;
       for (const index of own) {
         const indexEntries = indexEntriesOf(store, index, record);

@@ -1,49 +1,60 @@
-/* A set of texts that keeps only eight bytes of each, so that a rehearsal can look for duplicates among millions. */
+/* Tells which record has a unique entry. It keeps only fingerprints of both, so that a rehearsal can look for duplicates among millions. */
 import { randomInt } from "node:crypto";
 
 const FIRST_SLOTS_COUNT = 1024;
 
-/** Two texts may have the same fingerprint, about once in 2^53 pairs. So a text that it finds must be confirmed. */
+/** A slot has two fingerprints of an entry, and that of its owner's key. */
+const SLOT_LENGTH = 3;
+
+/** An entry has 106 bits, so two different ones are never taken for the same. */
 export class Fingerprints {
-  readonly #seed = randomInt(2 ** 32);
-  /** An open hash table, which is at most half full. Zero marks a free slot. */
-  #slots = new Float64Array(FIRST_SLOTS_COUNT);
+  readonly #seeds = [randomInt(2 ** 32), randomInt(2 ** 32)] as const;
+  /** An open hash table, which is at most three quarters full. Zero marks a free slot. */
+  #slots = new Float64Array(SLOT_LENGTH * FIRST_SLOTS_COUNT);
   #count = 0;
 
-  mayHave(text: string): boolean {
-    return this.#slots[this.#slotOf(this.#printOf(text))] !== 0;
+  /** The fingerprint of a record's key. */
+  ofKey(key: string): number {
+    return printOf(key, this.#seeds[0]);
   }
 
-  /** False if the set may have had the text already. */
-  add(text: string): boolean {
-    const print = this.#printOf(text);
-    const slot = this.#slotOf(print);
-    if (this.#slots[slot] !== 0) return false;
-    this.#slots[slot] = print;
-    if (2 * (this.#count += 1) > this.#slots.length) {
-      const old = this.#slots;
-      this.#slots = new Float64Array(2 * old.length);
-      for (const each of old) if (each !== 0) this.#slots[this.#slotOf(each)] = each;
-    }
-    return true;
+  /** The fingerprint of the key that has this entry, if one has. Otherwise `key` gets the entry, if it is given. */
+  ownerOf(entry: string, key?: string): number | undefined {
+    const [one, other] = [printOf(entry, this.#seeds[0]), printOf(entry, this.#seeds[1])];
+    const at = this.#placeOf(one, other);
+    if (this.#slots[at] !== 0) return this.#slots[at + 2];
+    if (key === undefined) return undefined;
+    this.#slots.set([one, other, this.ofKey(key)], at);
+    if (4 * SLOT_LENGTH * (this.#count += 1) > 3 * this.#slots.length) this.#grow();
+    return undefined;
   }
 
-  #slotOf(print: number): number {
-    const mask = this.#slots.length - 1;
-    let slot = print & mask;
-    while (this.#slots[slot] !== 0 && this.#slots[slot] !== print) slot = (slot + 1) & mask;
-    return slot;
+  #grow(): void {
+    const old = this.#slots;
+    this.#slots = new Float64Array(2 * old.length);
+    for (let at = 0; at < old.length; at += SLOT_LENGTH)
+      if (old[at] !== 0)
+        this.#slots.set(old.subarray(at, at + SLOT_LENGTH), this.#placeOf(old[at] ?? 0, old[at + 1] ?? 0));
   }
 
-  /** A hash of the platform would take longer to call than this takes for a short text. */
-  #printOf(text: string): number {
-    let [low, high] = [this.#seed | 0, ~this.#seed];
-    for (let at = 0; at < text.length; at += 1) {
-      low = mixed(low ^ text.charCodeAt(at));
-      high = mixed(high + low);
-    }
-    return (high >>> 11) * 2 ** 32 + (mixed(low ^ high) >>> 0) || 1;
+  #placeOf(one: number, other: number): number {
+    const slots = this.#slots;
+    let at = SLOT_LENGTH * (one & (slots.length / SLOT_LENGTH - 1));
+    while (slots[at] !== 0 && (slots[at] !== one || slots[at + 1] !== other))
+      at = (at + SLOT_LENGTH) % slots.length;
+    return at;
   }
+}
+
+/** A hash of the platform would take longer to call than this takes for a short text. */
+function printOf(text: string, seed: number): number {
+  let low = seed | 0;
+  let high = ~seed;
+  for (let at = 0; at < text.length; at += 1) {
+    low = mixed(low ^ text.charCodeAt(at));
+    high = mixed(high + low);
+  }
+  return (high >>> 11) * 2 ** 32 + (mixed(low ^ high) >>> 0) || 1;
 }
 
 function mixed(word: number): number {

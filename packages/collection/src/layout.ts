@@ -8,6 +8,7 @@
  *   e                     the edition: a random text that changes whenever a migration begins or ends
  *   g                     present while dropped indexes may still have entries
  *   i INDEX VALUES : KEY  the included fields, and the key of the record. A unique index leaves out KEY, so duplicates meet in one item
+ *   k ID NUMBER           results of a rehearsal, which are ephemeral
  *   m NAME                how far a migration has come
  *   r KEY                 the record
  */
@@ -31,6 +32,7 @@ import type { Reads } from "./ports.ts";
 export const DEFINITIONS: string = COLLECTION_DEFINITIONS;
 export const GARBAGE = "g";
 export const ENTRIES = "i";
+export const KEPT_RESULTS = "k";
 export const EDITION: string = COLLECTION_EDITION;
 export const MIGRATING: string = COLLECTION_MIGRATING;
 export const MIGRATIONS: string = COLLECTION_MIGRATIONS;

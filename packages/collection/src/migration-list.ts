@@ -34,6 +34,8 @@ export interface Migration {
 /** How far a migration has come. Releases up to 0.6 stored no `order`. */
 export interface MigrationPosition extends Position {
   readonly order?: number | undefined;
+  /** For each other collection that the same release migrates, its first pending migration. */
+  readonly beside?: Readonly<Record<string, string>> | undefined;
 }
 
 /** The migrations that have begun, by name. */

@@ -1,14 +1,24 @@
-/* Applies all pending migrations together, in one pass that writes only the records that change. */
+/*
+ * Applies all pending migrations together, in one pass that writes only the records that change. It takes the results of the rehearsal, and
+ * calls the functions only for a record that has changed since.
+ */
 import { Buffer } from "node:buffer";
-import { described, encodeJson } from "@holdfast/environment/internal";
+import { andThen, described, encodeJson, type MaybePromise } from "@holdfast/environment/internal";
 import { isThenable } from "@holdfast/item-store/internal";
 import { checkFormat } from "@holdfast/values";
 import { MIXING } from "./declaration.ts";
 import { readIndexes } from "./definitions.ts";
-import { InvalidRecordError, MigrationFailedError, MigrationPendingError } from "./errors.ts";
+import {
+  InvalidRecordError,
+  MigrationFailedError,
+  MigrationPendingError,
+  MigrationStoppedError,
+} from "./errors.ts";
+import type { KeptResult, KeptResults } from "./kept-results.ts";
 import { decodeRecord, MIGRATING, MIGRATIONS, RECORDS } from "./layout.ts";
 import {
   type Migration,
+  type MigrationPosition,
   type Pending,
   pendingOf,
   readBegun,
@@ -21,6 +31,7 @@ import type { CollectionStore, Subject, Writes } from "./ports.ts";
 import type { CollectionWorkOptions } from "./types.ts";
 import { applyChanges, type Change } from "./upkeep.ts";
 import { checkUnknown } from "./validator.ts";
+import { keepMarked, putMark } from "./work-mark.ts";
 
 /** The list of a program, and the check that the results of its migrations must pass. */
 export interface Migrating {
@@ -29,15 +40,12 @@ export interface Migrating {
 }
 
 interface Run extends Migrating, CollectionWorkOptions {
-  /** Asked once the migrations have begun. If it resolves with the number of the records, none of them needs a change. */
-  readonly countIfUnchanged?: (() => Promise<number | undefined>) | undefined;
+  readonly results: KeptResults;
+  readonly beside: MigrationPosition["beside"];
 }
 
 /** An estimate of the bytes that one index entry, or the record's own key, adds to a commit. */
 const ENTRY_BYTES = 160;
-
-/** A migration that makes no step for this long counts as abandoned. */
-const STEP_WAIT_MS = 15_000;
 
 /** Those of the pending migrations that a record has not passed yet. */
 export function dueFor(pending: readonly Pending[], key: string): readonly Pending[] {
@@ -51,7 +59,7 @@ export function dueFor(pending: readonly Pending[], key: string): readonly Pendi
  */
 export async function migrated(
   subject: Subject,
-  { key, bytes, value }: PassedRecord,
+  { key, bytes, value }: Pick<PassedRecord, "key" | "bytes"> & { readonly value: unknown },
   due: readonly Migration[],
   packer: Packer,
 ): Promise<Packed> {
@@ -89,7 +97,8 @@ export async function migrated(
 
 /** Resolves once this process or another one has finished the migrations. */
 export async function runMigrations(store: CollectionStore, run: Run): Promise<void> {
-  const { migrations, onProgress, signal } = run;
+  const { migrations, results, onProgress, signal } = run;
+  using _ = keepMarked(store, MIGRATING);
   let names: readonly string[] = [];
   const stepIn: Pass["stepIn"] = async (items) => {
     const begun = await readBegun(items);
@@ -102,40 +111,48 @@ export async function runMigrations(store: CollectionStore, run: Run): Promise<v
     if (pending.length === 0) return { position };
     names = pending.map(({ name }) => name);
     const isLevel = pending.every((migration) => migration.position.after === position.after);
-    const entriesBytes = ENTRY_BYTES * (await readIndexes(items)).length;
+    const indexes = await readIndexes(items);
+    const entriesBytes = ENTRY_BYTES * indexes.length;
+    const hasKnownIndexes = indexes.every(({ id }) => results.indexes.some((own) => own.id === id));
     const changes: Change[] = [];
-    const visit = async (stored: PassedRecord): Promise<number> => {
-      const { key, bytes, expiresAtMs } = stored;
-      const record = await migrated(store, stored, isLevel ? pending : dueFor(pending, key), run.packer);
+    const replace = ({ key, bytes, expiresAtMs }: PassedRecord, record: Packed): number => {
       if (Buffer.compare(record.bytes, bytes) === 0) return bytes.length;
-      // The functions may have changed the value that they were given.
       const value = entriesBytes === 0 ? undefined : decodeRecord(key, bytes);
       changes.push({ key, record, expiresAtMs, before: { key, bytes, value, expiresAtMs } });
       return ENTRY_BYTES + bytes.length + record.bytes.length + entriesBytes;
     };
+    const take = (stored: PassedRecord, { bytes, isAlike }: KeptResult): number => {
+      const { key, expiresAtMs } = stored;
+      if (bytes.length === 0) return stored.bytes.length;
+      if (!isAlike || !hasKnownIndexes)
+        return replace(stored, { bytes, value: decodeRecord(key, bytes), ofNewFormat: results.ofNewFormat });
+      items.put(RECORDS + key, bytes, expiresAtMs === undefined ? undefined : { expiresAtMs });
+      return ENTRY_BYTES + stored.bytes.length + bytes.length;
+    };
+    const visit = (stored: PassedRecord): MaybePromise<number> => {
+      const { key, bytes } = stored;
+      const due = isLevel ? pending : dueFor(pending, key);
+      return andThen(results.find({ key, bytes, dueCount: due.length }), (result) => {
+        if (result === "lost") {
+          const facts = { collection: store.name, migration: names[0] ?? "", doneCount: position.doneCount };
+          throw new MigrationStoppedError(facts);
+        }
+        if (result !== undefined) return take(stored, result);
+        const anew = migrated(store, { key, bytes, value: decodeRecord(key, bytes) }, due, run.packer);
+        return anew.then((record) => replace(stored, record));
+      });
+    };
     const write = async (reached: Position): Promise<void> => {
       storeOrder(items, migrations, begun);
       if (pending.some(({ name }) => !begun.has(name))) renewEdition(items);
-      storePositions(store, items, pending, reached);
+      storePositions(store, items, pending, { ...reached, beside: run.beside });
       await applyChanges(store, items, changes, MIXING);
     };
     return { position, step: { visit, write } };
   };
-  const report = (doneCount: number): void => onProgress?.({ task: "migration", names, doneCount });
-  const shortcut = async (): Promise<void> => {
-    const doneCount = await run.countIfUnchanged?.();
-    if (doneCount === undefined) return;
-    await store.transact(
-      async (items) => {
-        const begun = await readBegun(items);
-        const pending = pendingOf(store, migrations, begun).filter(({ name }) => begun.has(name));
-        storePositions(store, items, pending, { doneCount, isDone: true });
-      },
-      { signal },
-    );
-    report(doneCount);
-  };
-  await runPass(store, { stepIn, report, afterFirstStep: shortcut, signal });
+  const report = (doneCount: number): void =>
+    onProgress?.({ collection: store.name, task: "migration", names, doneCount });
+  await runPass(store, { stepIn, report, signal });
 }
 
 /** The validator's refusal of this record stays what it is. Any other error comes from the program's function. */
@@ -152,14 +169,14 @@ function storePositions(
   subject: Subject,
   items: Writes,
   pending: readonly Pending[],
-  reached: Position,
+  reached: MigrationPosition,
 ): void {
   for (const { name, position } of pending) {
     const isBehind = reached.isDone === true || isBefore(position.after, reached.after);
-    items.put(MIGRATIONS + name, encodeJson(isBehind ? { ...reached, order: position.order } : position));
+    const { order, beside = reached.beside } = position;
+    items.put(MIGRATIONS + name, encodeJson(isBehind ? { ...reached, order, beside } : position));
   }
-  if (reached.isDone !== true)
-    return items.put(MIGRATING, "true", { expiresAtMs: Math.ceil(subject.wallMs()) + STEP_WAIT_MS });
+  if (reached.isDone !== true) return putMark(subject, items, MIGRATING);
   items.delete(MIGRATING);
   renewEdition(items);
 }

@@ -8,9 +8,8 @@
 import { hasCode, KIB, type MaybePromise, MIB, type SignalOptions } from "@holdfast/environment/internal";
 import { monotonicMs, setTimeout } from "@holdfast/environment/real-time";
 import { SHIPPED_BYTES_MAX } from "@holdfast/item-store/internal";
-import type { StoredRecord } from "./entries.ts";
 import type { IndexEntry } from "./index-entries.ts";
-import { decodeRecord, recordKeyOf, RECORDS } from "./layout.ts";
+import { recordKeyOf, RECORDS } from "./layout.ts";
 import type { CollectionStore, Writes } from "./ports.ts";
 
 /**
@@ -42,9 +41,11 @@ export interface Position {
   readonly isDone?: boolean;
 }
 
-/** A record, with its stored bytes, as an index build or a migration visits it. */
-export interface PassedRecord extends StoredRecord {
+/** A record as an index build or a migration visits it. */
+export interface PassedRecord {
+  readonly key: string;
   readonly bytes: Uint8Array;
+  readonly expiresAtMs: number | undefined;
 }
 
 /** What one step does, in its transaction. */
@@ -62,8 +63,6 @@ export interface Pass extends SignalOptions {
   /** Reads the stored position, and prepares the next step. There is none if the pass has ended, or is not needed any more. */
   stepIn(items: Writes): Promise<{ readonly position: Position; readonly step?: PassStep | undefined }>;
   report(doneCount: number): void;
-  /** Called once, when a step has committed that was not the last. */
-  readonly afterFirstStep?: (() => Promise<void>) | undefined;
 }
 
 interface Outcome {
@@ -98,7 +97,6 @@ export function runPass(store: CollectionStore, pass: Pass): Promise<number> {
 
 async function runSteps(store: CollectionStore, pass: Pass): Promise<number> {
   const { signal } = pass;
-  let { afterFirstStep } = pass;
   let known: Position | undefined;
   let [limit, runsCount]: [number, number] = [FIRST_COUNT, 0];
   const attempt = async (items: Writes): Promise<Outcome> => {
@@ -134,8 +132,6 @@ async function runSteps(store: CollectionStore, pass: Pass): Promise<number> {
     const isOwn = outcome.nextLimit !== undefined;
     if (isOwn || known.isDone !== true) pass.report(known.doneCount);
     if (known.isDone === true) return known.doneCount;
-    await afterFirstStep?.();
-    afterFirstStep = undefined;
     if (isOwn) await store.afterStep?.(outcome.shippedBytes ?? 0, { signal });
     else await new Promise<void>((resolve) => void setTimeout(resolve, PATIENCE_MS));
   }
@@ -148,9 +144,8 @@ async function advance(
   const beganMs = monotonicMs();
   let [count, readBytes, shippedBytes] = [0, 0, 0];
   for await (const item of items.scan({ prefix: RECORDS, after: position.after, limit })) {
-    const key = recordKeyOf(item.key);
     const { value: bytes, expiresAtMs } = item;
-    const added = step.visit({ key, bytes, value: decodeRecord(key, bytes), expiresAtMs });
+    const added = step.visit({ key: recordKeyOf(item.key), bytes, expiresAtMs });
     shippedBytes += ITEM_BYTES + (typeof added === "number" ? added : await added);
     [count, readBytes] = [count + 1, readBytes + bytes.length];
     const usedShare = Math.max(

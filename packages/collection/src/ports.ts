@@ -125,6 +125,24 @@ export interface WriteAccess extends ReadAccess {
   confine<R>(work: () => R | Promise<R>): R | Promise<R>;
 }
 
+/** Gives back the bytes that a shelf has kept. Undefined if they were lost. */
+export type Fetch = () => Promise<Uint8Array | undefined>;
+
+/** Keeps the results of a rehearsal outside the heap, until it is closed or its process ends. It takes nothing before its first use. */
+export interface Shelf {
+  /** The caller may change `bytes` once this has resolved. */
+  keep(bytes: Uint8Array): Promise<Fetch>;
+  /** It may be called again. */
+  close(): Promise<void>;
+}
+
+/** What a database provides for the migrations of one collection. */
+export interface MigrationHost {
+  /** Calls a program's function, which may not write, and may not read these collections. */
+  watch(unreadable: ReadonlySet<string>, work: () => unknown): unknown;
+  shelf(): Shelf;
+}
+
 /** The operations that builds, migrations and checks need. */
 export interface CollectionStore extends Subject, Pick<ReadAccess, "read" | "takeReadView"> {
   /** Each body gets a transaction of its own. */

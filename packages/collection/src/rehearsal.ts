@@ -1,9 +1,8 @@
 /*
- * Tries a release on the records of one moment, and writes nothing. Each record passes its pending migrations and the
- * validator, and gets its entries in each index.
+ * Tries a release on the records of one moment, and changes none. Each record passes its pending migrations and the
+ * validator once, and gets its entries in each index.
  */
 import { Buffer } from "node:buffer";
-import { createHash, type Hash } from "node:crypto";
 import {
   checkLive,
   defer,
@@ -16,7 +15,9 @@ import type { Index } from "./definitions.ts";
 import { entriesOf, type StoredRecord } from "./entries.ts";
 import { RecordError, type Rehearsed } from "./errors.ts";
 import { Fingerprints } from "./fingerprints.ts";
+import { includedOf } from "./included.ts";
 import { indexEntriesOf, type IndexEntry, refusalOf } from "./index-entries.ts";
+import type { KeptResult, KeptResults } from "./kept-results.ts";
 import { decodeRecord, MIGRATIONS, recordKeyOf, RECORDS } from "./layout.ts";
 import { begunIn, type Migration, type Pending, pendingOf } from "./migration-list.ts";
 import { dueFor, migrated, type Migrating } from "./migrations.ts";
@@ -47,19 +48,20 @@ export interface Rehearsal extends Migrating, CollectionWorkOptions {
   readonly added: readonly Index[];
   /** The names to report with the progress. */
   readonly names: readonly string[];
+  /** If true, the validator also gets the records that no migration concerns. */
+  readonly isValidating: boolean;
+  /** Absent if no pass will follow. */
+  readonly results: KeptResults | undefined;
 }
 
 /** The result of a rehearsal without problems. */
 export interface Findings {
   readonly recordsCount: number;
   readonly changedCount: number;
-  /** Present if no record changes. It reads them again, and resolves with their number if they are still the same. */
-  readonly countIfUnchanged?: (() => Promise<number | undefined>) | undefined;
 }
 
 /** What a release does to one record. */
-interface Outcome {
-  readonly isChanged: boolean;
+interface Outcome extends KeptResult, Pick<Packed, "ofNewFormat"> {
   /** The entries that it has, and those that it will have. */
   readonly before: readonly IndexEntry[];
   readonly after: readonly IndexEntry[];
@@ -68,81 +70,96 @@ interface Outcome {
   readonly given: readonly IndexEntry[];
 }
 
-/** An entry of a record that an earlier record seems to want too. */
-interface Suspect extends IndexEntry {
+/** An entry of a record that an earlier record wants too. */
+interface Duplicate extends IndexEntry {
   readonly isGiven: boolean;
+  /** The fingerprint of that record's key. */
+  readonly owner: number;
 }
+
+const UNCHANGED = new Uint8Array(0);
 
 type Visitor = (item: Item, pending: readonly Pending[]) => MaybePromise<void>;
 
 /** @throws {@link RecordError}: that of the first problem, with the counts and the list of problems. */
 export async function rehearse(stage: Stage, rehearsal: Rehearsal): Promise<Findings> {
-  const { migrations, names, onProgress } = rehearsal;
+  const { names, results, onProgress } = rehearsal;
   const [taken, types] = [new Fingerprints(), new ReleaseTypes()];
-  const problems: (RecordError | Suspect)[] = [];
+  const problems: (RecordError | Duplicate)[] = [];
   let [recordsCount, changedCount, problemsCount] = [0, 0, 0];
-  let digest = migrations.length === 0 ? undefined : createHash("sha256");
-  const note = (problem: RecordError | Suspect): void => {
+  const note = (problem: RecordError | Duplicate): void => {
     if ((problemsCount += 1) <= PROBLEMS_MAX) problems.push(problem);
+  };
+  const claim = (indexEntry: IndexEntry, isGiven: boolean): void => {
+    const owner = taken.ownerOf(indexEntry.entry, isGiven ? undefined : indexEntry.key);
+    if (owner !== undefined) note({ ...indexEntry, isGiven, owner });
   };
   await visitRecords(stage, rehearsal, async (item, pending) => {
     if ((recordsCount += 1) % REPORT_COUNT === 0)
-      onProgress?.({ task: "rehearsal", names, doneCount: recordsCount });
-    const outcome = await outcomeOf(stage, rehearsal, item, pending);
+      onProgress?.({ collection: stage.name, task: "rehearsal", names, doneCount: recordsCount });
+    const key = recordKeyOf(item.key);
+    const due = pending.length === 0 ? pending : dueFor(pending, key);
+    const outcome = await outcomeOf(stage, rehearsal, item, due);
     if (outcome instanceof RecordError) return note(outcome);
     types.add(outcome.before, outcome.after);
-    changedCount += Number(outcome.isChanged);
-    digest = outcome.isChanged ? undefined : digest && withItem(digest, item);
+    changedCount += Number(outcome.bytes !== UNCHANGED);
     // The pass goes in key order, so it would write the earlier record while this one still has its old entry.
-    for (const indexEntry of outcome.given)
-      if (taken.mayHave(indexEntry.entry)) note({ ...indexEntry, isGiven: true });
-    for (const indexEntry of outcome.wanted)
-      if (!taken.add(indexEntry.entry)) note({ ...indexEntry, isGiven: false });
+    for (const indexEntry of outcome.given) claim(indexEntry, true);
+    for (const indexEntry of outcome.wanted) claim(indexEntry, false);
+    if (results === undefined || due.length === 0) return;
+    results.ofNewFormat ??= outcome.ofNewFormat;
+    const adding = results.add({ key, bytes: item.value, dueCount: due.length }, outcome);
+    if (adding !== undefined) await adding;
   });
   for (const problem of types.problems(stage)) note(problem);
-  const errors = await confirmed(stage, rehearsal, problems);
+  const errors = await errorsOf(stage, rehearsal, { problems, taken });
   problemsCount -= problems.length - errors.length;
   const counts: Rehearsed = { recordsCount, problemsCount };
   if (errors[0] !== undefined) throw errors[0].withProblems(counts, errors);
-  const seen = digest?.digest("hex");
-  const countIfUnchanged = async (): Promise<number | undefined> => {
-    const again = createHash("sha256");
-    await visitRecords(stage, rehearsal, (item) => void withItem(again, item));
-    return again.digest("hex") === seen ? recordsCount : undefined;
-  };
-  return { recordsCount, changedCount, ...(seen !== undefined && { countIfUnchanged }) };
+  return { recordsCount, changedCount };
 }
 
 async function outcomeOf(
   stage: Stage,
-  { kept, added, packer }: Rehearsal,
+  { kept, added, packer, isValidating }: Rehearsal,
   { key: itemKey, value: bytes, expiresAtMs }: Item,
-  pending: readonly Pending[],
+  due: readonly Pending[],
 ): Promise<Outcome | RecordError> {
   const key = recordKeyOf(itemKey);
   const stored = { key, bytes, value: decodeRecord(key, bytes), expiresAtMs };
   const before = storedEntriesOf(kept, stored);
   try {
-    const due = dueFor(pending, key);
+    if (isValidating && due.length === 0) await packer(key, stored.value);
     const result: Packed = due.length === 0 ? stored : await migrated(stage, stored, due, packer);
     const isChanged = result !== stored && Buffer.compare(result.bytes, bytes) !== 0;
-    const record = { key, value: result.value, converted: result.converted, expiresAtMs };
-    const after = isChanged ? [] : [...before];
-    for (const index of isChanged ? [...kept, ...added] : added)
-      after.push(...indexEntriesOf(stage, index, record));
-    const [had, wanted] = [before.filter(isUnique), after.filter(isUnique)];
-    const staying = isChanged && had.length > 0 ? new Set(wanted.map(({ entry }) => entry)) : undefined;
+    const { value, converted, ofNewFormat } = result;
+    const record = { key, value, converted, expiresAtMs };
+    const after = isChanged ? kept.flatMap((index) => indexEntriesOf(stage, index, record)) : [...before];
+    const isAlike = ofNewFormat === undefined && areAlike(before, after);
+    for (const index of added) after.push(...indexEntriesOf(stage, index, record));
+    const wanted = after.filter(isUnique);
+    const staying = isAlike ? undefined : new Set(wanted.map(({ entry }) => entry));
+    const given = staying ? before.filter((each) => isUnique(each) && !staying.has(each.entry)) : [];
     return {
-      isChanged,
+      bytes: isChanged ? result.bytes : UNCHANGED,
+      isAlike,
+      ofNewFormat,
       before,
       after,
       wanted,
-      given: staying ? had.filter(({ entry }) => !staying.has(entry)) : [],
+      given,
     };
   } catch (error) {
     if (error instanceof RecordError) return error;
     throw error;
   }
+}
+
+function areAlike(before: readonly IndexEntry[], after: readonly IndexEntry[]): boolean {
+  return (
+    before.length === after.length &&
+    before.every(({ entry, included }, at) => entry === after[at]?.entry && included === after[at].included)
+  );
 }
 
 function isUnique({ index }: IndexEntry): boolean {
@@ -154,35 +171,35 @@ function storedEntriesOf(indexes: readonly Index[], record: StoredRecord): Index
   const indexEntries: IndexEntry[] = [];
   for (const index of indexes) {
     const entries = entriesOf(index, record);
+    const included = includedOf(index, record.value);
     if (Array.isArray(entries))
       for (const entry of entries)
-        indexEntries.push({ index, entry, key: record.key, expiresAtMs: undefined });
+        indexEntries.push({ index, entry, key: record.key, expiresAtMs: undefined, included });
   }
   return indexEntries;
 }
 
 /**
- * Turns each suspect into an error that names the other record, which takes a second reading. A suspect without such a
- * record was a coincidence of fingerprints, or has been corrected meanwhile.
+ * Turns each duplicate into an error that names the other record. That takes a second reading of the keys, but no function. A duplicate
+ * whose other record has been deleted meanwhile is no problem.
  */
-async function confirmed(
+async function errorsOf(
   stage: Stage,
   rehearsal: Rehearsal,
-  problems: readonly (RecordError | Suspect)[],
+  { problems, taken }: { problems: readonly (RecordError | Duplicate)[]; taken: Fingerprints },
 ): Promise<RecordError[]> {
-  const entries = new Set(problems.flatMap((each) => (each instanceof RecordError ? [] : each.entry)));
-  const owners = new Map<string, string>();
-  if (entries.size > 0)
-    await visitRecords(stage, rehearsal, async (item, pending) => {
-      const outcome = entries.size === 0 ? undefined : await outcomeOf(stage, rehearsal, item, pending);
-      if (outcome === undefined || outcome instanceof RecordError) return;
-      for (const { entry, key } of outcome.wanted) if (entries.delete(entry)) owners.set(entry, key);
+  const owners = new Set(problems.flatMap((each) => (each instanceof RecordError ? [] : each.owner)));
+  const keys = new Map<number, string>();
+  if (owners.size > 0)
+    await visitRecords(stage, rehearsal, (item) => {
+      const owner = taken.ofKey(recordKeyOf(item.key));
+      if (owners.has(owner)) keys.set(owner, recordKeyOf(item.key));
     });
   return problems.flatMap((problem) => {
     if (problem instanceof RecordError) return problem;
     const { key, isGiven } = problem;
-    const earlier = owners.get(problem.entry) ?? key;
-    if (earlier === key) return [];
+    const earlier = keys.get(problem.owner);
+    if (earlier === undefined) return [];
     return isGiven
       ? refusalOf(stage, { ...problem, key: earlier, otherKey: key }, { isPassing: true })
       : refusalOf(stage, { ...problem, otherKey: earlier });
@@ -228,8 +245,4 @@ async function visitRecords(
     } catch (error) {
       if (!hasCode(error, "ERR_HOLDFAST_SCAN_EXPIRED") || (expiriesCount += 1) > EXPIRIES_MAX) throw error;
     }
-}
-
-function withItem(hash: Hash, { key, value }: Item): Hash {
-  return hash.update(`${key.length} ${value.length} ${key}`).update(value);
 }

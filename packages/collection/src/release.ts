@@ -1,14 +1,16 @@
 /*
- * Brings a collection to what a program declares: compare, rehearse, migrate, and build. Nothing is written before the
- * rehearsal has passed.
+ * Brings collections to what a program declares: compare, rehearse, migrate, and build. Nothing is written before all
+ * rehearsals have passed.
  */
 import { hasCode, HoldfastError } from "@holdfast/environment/internal";
 import { checkIndexesCount, declareIndexes, hasIncluded } from "./builds.ts";
 import { type Declared, isNotes } from "./declared.ts";
 import { checkDeclared, type Index, named, readIndexes, writeIndexes } from "./definitions.ts";
 import { ifWritable, MigrationStoppedError } from "./errors.ts";
+import { KeptResults } from "./kept-results.ts";
 import { GARBAGE, MIGRATING, newId } from "./layout.ts";
 import {
+  type Begun,
   checkFinished,
   type Migration,
   pendingOf,
@@ -18,19 +20,26 @@ import {
 } from "./migration-list.ts";
 import { type Migrating, runMigrations } from "./migrations.ts";
 import { packedOf } from "./packer.ts";
-import type { CollectionStore, Writes } from "./ports.ts";
+import type { CollectionStore, MigrationHost, Writes } from "./ports.ts";
 import { type Findings, rehearse, type Rehearsal, type Stage } from "./rehearsal.ts";
 import type { CollectionProgress, CollectionRehearsal, CollectionWorkOptions } from "./types.ts";
 
-/** What a program declares. A tool has no `migrations`, and works on records of any shape. */
+/** What a program declares for one collection. A tool has no `migrations`, and works on records of any shape. */
 export interface Release extends Omit<Migrating, "migrations">, CollectionWorkOptions {
+  readonly stage: Stage;
   readonly indexes: readonly Declared[];
   readonly migrations: readonly Migration[] | undefined;
+  /** Present with `migrations`. */
+  readonly host?: MigrationHost | undefined;
+  readonly hasValidator?: boolean;
+  /** If true, nothing runs. The collection must need no migration, and agree with the declaration. */
+  readonly isReadOnly?: boolean;
 }
 
 /** The work that a release needs. */
-interface Plan {
-  readonly rehearsal: Rehearsal;
+interface Plan extends Pick<Rehearsal, "kept" | "added"> {
+  readonly release: Release;
+  readonly begun: Begun;
   readonly pending: ReturnType<typeof pendingOf>;
   readonly lacksOrder: boolean;
   /** True if a stored index lacks the `mixedTypes` that its declaration has. */
@@ -43,26 +52,50 @@ interface Plan {
 
 const NOTHING: Findings = { recordsCount: 0, changedCount: 0 };
 
-/** For a handle that only reads. @throws unless the collection needs no migration, and agrees with the declaration. */
-export async function checkRelease(store: CollectionStore, release: Release): Promise<void> {
-  checkFinished(store, (await planOf(store, release)).pending);
+/** Ends after the rehearsals. Resolves with their results, by the names of the collections. */
+export async function tryReleases(releases: readonly Release[]): Promise<Map<string, CollectionRehearsal>> {
+  const [plans, tried] = [await Array.fromAsync(releases, planOf), new Map<string, CollectionRehearsal>()];
+  for (const plan of plans) {
+    const { stage, hasValidator = false } = plan.release;
+    const findings = await findingsOf(stage, { ...rehearsalOf(plan, plans), isValidating: hasValidator });
+    tried.set(stage.name, { migrations: namesOf(plan.pending), indexes: namesOf(plan.added), ...findings });
+  }
+  return tried;
 }
 
-/** Ends after the rehearsal. */
-export async function tryRelease(stage: Stage, release: Release): Promise<CollectionRehearsal> {
-  const { rehearsal, pending } = await planOf(stage, release);
-  const { recordsCount, changedCount } = await findingsOf(stage, rehearsal);
-  const [migrations, indexes] = [namesOf(pending), namesOf(rehearsal.added)];
-  return { migrations, indexes, recordsCount, changedCount };
+/**
+ * Resolves when the migrations have run, and the indexes are built.
+ *
+ * @param create - Called when `releases` have passed their rehearsals. It creates the other collections of the call.
+ */
+export async function applyReleases(
+  releases: readonly Release[],
+  create: () => Promise<readonly Release[]> = async () => [],
+): Promise<void> {
+  await using shelves = new AsyncDisposableStack();
+  const [plans, rehearsals]: [Plan[], Map<Plan, Rehearsal>] = [[], new Map()];
+  const rehearseAll = async (some: readonly Release[]): Promise<void> => {
+    const own = await Array.fromAsync(some, planOf);
+    for (const { release, pending } of own)
+      if (release.isReadOnly === true) checkFinished(release.stage, pending);
+    plans.push(...own);
+    for (const plan of own.filter(({ release }) => release.isReadOnly !== true)) {
+      const { stage, host } = plan.release;
+      const shelf = plan.pending.length === 0 ? undefined : host?.shelf();
+      const results = shelf && shelves.use(new KeptResults(shelf, plan.kept));
+      const rehearsal = { ...rehearsalOf(plan, plans), results };
+      await findingsOf(stage, rehearsal);
+      rehearsals.set(plan, rehearsal);
+    }
+  };
+  await rehearseAll(releases);
+  await rehearseAll(await create());
+  for (const [plan, rehearsal] of rehearsals) await apply(plan, rehearsal, plans);
 }
 
-/** Resolves when the migrations have run, and the indexes are built. */
-export async function applyRelease(stage: Stage, release: Release): Promise<void> {
-  const { rehearsal, pending, lacksOrder, lacksMixing, lacksIncluded, hasGarbage } = await planOf(
-    stage,
-    release,
-  );
-  const { countIfUnchanged } = await findingsOf(stage, rehearsal);
+async function apply(plan: Plan, { results, ...rehearsal }: Rehearsal, all: readonly Plan[]): Promise<void> {
+  const { release, pending, lacksOrder, lacksMixing, lacksIncluded, hasGarbage } = plan;
+  const { stage } = release;
   const change = (body: (items: Writes) => Promise<void>): Promise<void> =>
     ifWritable(stage.transact(body, { signal: release.signal }));
   if (lacksMixing)
@@ -70,7 +103,7 @@ export async function applyRelease(stage: Stage, release: Release): Promise<void
       await writeIndexes(items, withMixing(await readIndexes(items), release.indexes));
     });
   const [first] = pending;
-  if (first === undefined) {
+  if (first === undefined || results === undefined) {
     if (lacksOrder) await change((items) => recordOrder(stage, items, release.migrations ?? []));
     if (rehearsal.added.length > 0 || hasGarbage) await declareIndexes(stage, release.indexes, release);
     else if (lacksIncluded) await ifWritable(declareIndexes(stage, release.indexes, release));
@@ -82,8 +115,14 @@ export async function applyRelease(stage: Stage, release: Release): Promise<void
     ({ doneCount } = progress);
     release.onProgress?.(progress);
   };
+  const others = all.flatMap((other) =>
+    other === plan ? [] : other.pending.slice(0, 1).map(({ name }) => [other.release.stage.name, name]),
+  );
+  const beside = others.length === 0 ? undefined : Object.fromEntries(others);
   try {
-    await runMigrations(stage, { ...rehearsal, onProgress, countIfUnchanged });
+    await runMigrations(stage, { ...rehearsal, results, beside, onProgress });
+    // The builds may need the space.
+    await results[Symbol.asyncDispose]();
     isFinished = true;
     await declareIndexes(stage, release.indexes, release);
   } catch (cause) {
@@ -103,11 +142,11 @@ export function addIndexes(
   options: CollectionWorkOptions,
 ): Promise<void> {
   const packer: Release["packer"] = (_key, value) => packedOf(stage, value);
-  return applyRelease(stage, { ...options, indexes, migrations: undefined, packer });
+  return applyReleases([{ ...options, stage, indexes, migrations: undefined, packer }]);
 }
 
-async function planOf(store: CollectionStore, release: Release): Promise<Plan> {
-  const { migrations, signal } = release;
+async function planOf(release: Release): Promise<Plan> {
+  const { stage: store, migrations, signal } = release;
   const [found, begun, garbage] = await store.read(
     async (items) =>
       [await readIndexes(items), migrations && (await readBegun(items)), await items.get(GARBAGE)] as const,
@@ -126,15 +165,11 @@ async function planOf(store: CollectionStore, release: Release): Promise<Plan> {
       (pending.length > 0 || named(release.indexes, index.name) !== undefined),
   );
   const added = [...unbuilt, ...missing.map((index) => ({ ...index, id: newId() }))];
-  const rehearsal = {
-    ...release,
-    migrations: pending.length === 0 ? [] : (migrations ?? []),
+  return {
+    release,
+    begun: begun ?? new Map(),
     kept: pending.length === 0 ? [] : stored.filter(({ build }) => build === undefined),
     added,
-    names: namesOf([...pending, ...added]),
-  };
-  return {
-    rehearsal,
     pending,
     lacksOrder: [...(begun?.values() ?? [])].some(({ order }) => order === undefined),
     lacksMixing: stored.some((index, at) => index !== found[at]),
@@ -145,8 +180,33 @@ async function planOf(store: CollectionStore, release: Release): Promise<Plan> {
   };
 }
 
+/**
+ * The functions may not read a collection that the same release migrates, because a restart would show them its other shape. So that also
+ * holds for one whose migrations have finished before a kill.
+ */
+function rehearsalOf({ release, pending, kept, added }: Plan, all: readonly Plan[]): Rehearsal {
+  const { stage, migrations = [], host } = release;
+  const isOfRelease = (other: Plan): boolean =>
+    other.pending.length > 0 ||
+    other.begun.values().some(({ beside }) => pending.some(({ name }) => name === beside?.[stage.name]));
+  const unreadable = new Set(all.filter(isOfRelease).map((other) => other.release.stage.name));
+  const watched = ({ change, ...entry }: Migration): Migration => ({
+    ...entry,
+    change: change && host && ((record, key) => host.watch(unreadable, () => change(record, key))),
+  });
+  return {
+    ...release,
+    migrations: pending.length === 0 ? [] : migrations.map(watched),
+    kept,
+    added,
+    names: namesOf([...pending, ...added]),
+    isValidating: false,
+    results: undefined,
+  };
+}
+
 async function findingsOf(stage: Stage, rehearsal: Rehearsal): Promise<Findings> {
-  return rehearsal.names.length === 0 ? NOTHING : await rehearse(stage, rehearsal);
+  return rehearsal.names.length > 0 || rehearsal.isValidating ? await rehearse(stage, rehearsal) : NOTHING;
 }
 
 /** The stored indexes, with the `mixedTypes` of their declarations. None loses it, because two releases of a program would undo each other. */
@@ -166,7 +226,7 @@ async function recordOrder(store: CollectionStore, items: Writes, list: readonly
   renewEdition(items);
 }
 
-/** True if the program itself, or a later release, has ended the work. */
+/** True if the program itself, or a later release, has ended the work; or if the error says already how far it has come. */
 function isOrderlyEnd(error: HoldfastError): boolean {
   return hasCode(
     error,
@@ -175,6 +235,7 @@ function isOrderlyEnd(error: HoldfastError): boolean {
     "ERR_HOLDFAST_STORE_CLOSED",
     "ERR_HOLDFAST_DATASET_DESTROYED",
     "ERR_HOLDFAST_MIGRATION_LIST",
+    "ERR_HOLDFAST_MIGRATION_STOPPED",
   );
 }
 

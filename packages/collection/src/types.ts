@@ -251,7 +251,7 @@ export type CollectionMigration = {
   readonly name: string;
 } & (
   | {
-      /** Returns the new record. It is called several times for each record, so it must keep no state. */
+      /** Returns the new record. It is called once for each record, and may read, but not write. */
       // oxlint-disable-next-line typescript/no-explicit-any -- the shapes of earlier releases need have no type any more
       change(record: Record<string, any>, key: string): object | Promise<object>;
     }
@@ -271,7 +271,7 @@ export interface CollectionRehearsal {
   readonly migrations: readonly string[];
   /** The names of the indexes that would be built. */
   readonly indexes: readonly string[];
-  /** The number of records that were tried. It is 0 if there is no work. */
+  /** The number of records that were tried. It is 0 if there is neither work nor a validator. */
   readonly recordsCount: number;
   /** The number of records that the migrations would change. */
   readonly changedCount: number;
@@ -291,6 +291,7 @@ export interface RecordProblem {
 
 /** How far a rehearsal, a build or a migration has come. */
 export interface CollectionProgress {
+  readonly collection: string;
   readonly task: "rehearsal" | "build" | "migration";
   /** The names of the migrations or of the indexes. A rehearsal has both. */
   readonly names: readonly string[];

@@ -2,7 +2,17 @@ export type { ItemChange } from "./items/arguments.ts";
 export type { SavedBackup, SaveOptions } from "./backup/backup.ts";
 export { connect, type RemoteVolume } from "./client/remote-volume.ts";
 export type { RemoteCollection, RemoteTransaction } from "./client/types.ts";
-export type { Collection, CollectionOptions, DryRunOptions } from "./collection/types.ts";
+export type {
+  Collection,
+  CollectionDeclaration,
+  CollectionDeclarations,
+  CollectionOptions,
+  CollectionRehearsals,
+  CollectionsOptions,
+  DryRunOptions,
+  IndexesOf,
+  RecordOf,
+} from "./collection/types.ts";
 export type { DatabaseLock, Lead } from "./locks/database-lock.ts";
 export type { Database, DatabaseListener } from "./handle/database.ts";
 export { type ErrorCode, isHoldfastError, type OperatingError } from "./calls/error-code.ts";

@@ -1,7 +1,13 @@
-/* Opens a collection of a client. */
-import type { CollectionRehearsal, RecordWriter } from "@holdfast/collection";
-import { checkText, hasCode, signalOf } from "@holdfast/environment/internal";
-import { COLLECTION_PROPERTIES, type DatasetInfo, isCollection } from "@holdfast/item-store/internal";
+/* Opens the collections of a client. */
+import type { RecordWriter } from "@holdfast/collection";
+import { hasCode, signalOf, type SignalOptions } from "@holdfast/environment/internal";
+import {
+  COLLECTION_DEFINITIONS,
+  COLLECTION_PROPERTIES,
+  type DatasetInfo,
+  isCollection,
+  type TransactionPart,
+} from "@holdfast/item-store/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import {
   type Connection,
@@ -15,8 +21,10 @@ import { CallChecks, type Surroundings } from "@holdfast/volume-node/light";
 import { streamOfCall } from "../calls/call-errors.ts";
 import { subjectOf } from "../collection/called-store.ts";
 import { type Boundary, plainCalls } from "../collection/calls.ts";
-import { AS_ENCODED, type DatasetCalls, dryRunOver, openingOf, openOver } from "../collection/handle.ts";
-import type { CollectionOptions } from "../collection/types.ts";
+import { AS_ENCODED, type DatasetCalls } from "../collection/handle.ts";
+import { openAll, type Reached } from "../collection/opening.ts";
+import type { Opening } from "../collection/options.ts";
+import { itemShelf, type ShelfItems } from "../collection/shelves.ts";
 import { plainRefusal } from "../items/open-dataset.ts";
 import { CallLine } from "../order/call-line.ts";
 import { replaceAt } from "../handle/replacing.ts";
@@ -27,7 +35,9 @@ import {
   transactionAccess,
   unorderedStore,
 } from "./access.ts";
-import { type ClientJoinable, JOIN_CLIENT, type RemoteCollection } from "./types.ts";
+import { type ClientJoinable, JOIN_CLIENT } from "./types.ts";
+
+export { openingOf, openingsOf } from "../collection/options.ts";
 
 /** What all collections of one client share. */
 export interface Client extends Pick<Boundary, "reporter"> {
@@ -37,29 +47,25 @@ export interface Client extends Pick<Boundary, "reporter"> {
   readonly line: CallLine;
 }
 
-export async function openCollection(
-  client: Client,
-  name: string,
-  options: CollectionOptions | undefined,
-): Promise<RemoteCollection<unknown> | CollectionRehearsal> {
-  checkText("name", name);
-  const own = openingOf(options);
+export function openCollections(client: Client, openings: readonly Opening[]): Promise<object[]> {
+  const { bodies } = client.surroundings;
+  return openAll({ owner: client, bodies, reach: (own, { create }) => reach(client, own, create) }, openings);
+}
+
+async function reach(client: Client, own: Opening, create: boolean): Promise<Reached> {
+  const { name, signal } = own;
   const isReadOnly = !client.connection.rights.allows(toWrite("dataset", name));
-  const { dryRun = false, create = true, signal } = own;
-  const opening = openDataset(client, name, { create: create && !isReadOnly && !dryRun, signal });
-  const info = await (dryRun && create ? unlessCode(opening, "ERR_HOLDFAST_DATASET_UNKNOWN") : opening);
-  if (info === undefined) return await dryRunOver(undefined, own);
+  const info = await openDataset(client, name, { create: create && !isReadOnly, signal });
   if (!isCollection(info)) throw plainRefusal(name);
   const dataset = new RemoteDataset(client.connection, { name, id: info.id });
   const parts = {
     subject: subjectOf(name, client.connection),
     dataset,
     line: new CallLine(client.line, info.id),
-    checks: new CallChecks(client.surroundings, { of: "collection", independent: own.independent }),
+    checks: new CallChecks(client.surroundings, { of: "collection", name, independent: own.independent }),
     reporter: client.reporter,
   };
   const store = handleAccess(parts);
-  if (dryRun) return await dryRunOver(store, own);
   const accessors = {
     store,
     steps: store,
@@ -79,13 +85,36 @@ export async function openCollection(
       return (await client.connection.calls.ask(watchItems, request, {})).position;
     },
     at: (snapshot: string) => snapshotAccess(parts, snapshot),
+    shelf: () => itemShelf(shelfItemsOf(dataset, signal)),
+    database: client.surroundings.bodies,
+    isReadOnly,
   };
-  const { handle, writerOver } = await openOver(accessors, { ...own, isReadOnly });
-  const joinable: ClientJoinable<RecordWriter> = {
-    [JOIN_CLIENT]: (transaction, later) =>
-      writerOver(transactionAccess(parts, transaction.in(dataset), later)),
+  return {
+    accessors,
+    joinable({ handle, writerOver }) {
+      const joinable: ClientJoinable<RecordWriter> = {
+        [JOIN_CLIENT]: (transaction, later) =>
+          writerOver(transactionAccess(parts, transaction.in(dataset), later)),
+      };
+      return Object.assign(handle, joinable);
+    },
   };
-  return Object.assign(handle, joinable);
+}
+
+function shelfItemsOf(dataset: RemoteDataset, signal: AbortSignal | undefined): ShelfItems {
+  const change = (write: (part: TransactionPart) => void, options?: SignalOptions): Promise<void> =>
+    dataset.transaction(async (part) => {
+      // The member refuses the writes of a transaction that has not read the definitions of the indexes.
+      await part.get(COLLECTION_DEFINITIONS);
+      write(part);
+    }, options);
+  return {
+    put: (key, value) => change((part) => part.put(key, value, { ephemeral: true }), { signal }),
+    get: (key) => dataset.get(key, { signal }),
+    async end(keys) {
+      for (const key of keys) await change((part) => part.delete(key));
+    },
+  };
 }
 
 /**

@@ -21,7 +21,15 @@ import type { RecordedDataset } from "@holdfast/values";
 import type { DatasetOptions } from "@holdfast/volume-node";
 import { CallChecks, clientPorts, datasetOptionsOf, VolumeChecks } from "@holdfast/volume-node/light";
 import { outcomeOfCall } from "../calls/call-errors.ts";
-import type { CollectionOptions, DryRunOptions } from "../collection/types.ts";
+import type {
+  CollectionDeclarations,
+  CollectionOptions,
+  CollectionRehearsals,
+  CollectionsOptions,
+  DryRunOptions,
+  IndexesOf,
+  RecordOf,
+} from "../collection/types.ts";
 import { LaterWork } from "../transactions/later-work.ts";
 import { CallLine } from "../order/call-line.ts";
 import { withRepairs } from "../calls/remedies.ts";
@@ -84,7 +92,7 @@ export class RemoteVolume extends DatasetsVolume {
     options?: SignalOptions,
   ) => this.#checks.batch(changes, options, (own, given) => super.batch(own, given));
 
-  /** Rehearses the pending migrations and the new indexes, and writes nothing. It fails as the same call without `dryRun` would. */
+  /** Rehearses the pending migrations and the new indexes, gives each record to the validator, and writes nothing. */
   collection<
     Value = Record<string, unknown>,
     const Indexes extends IndexDeclarations<Value> = IndexDeclarations<Value>,
@@ -95,9 +103,31 @@ export class RemoteVolume extends DatasetsVolume {
     const Indexes extends IndexDeclarations<Value> = IndexDeclarations<Value>,
   >(name: string, options?: CollectionOptions<Value, Indexes>): Promise<RemoteCollection<Value, Indexes>>;
   async collection(name: string, options?: CollectionOptions): Promise<unknown> {
-    const { openCollection } = await import("./open-collection.ts");
-    this.#client ??= clientOf(this, this.#connection, this.#checks);
-    return await outcomeOfCall("collection", openCollection(this.#client, name, options));
+    const { openCollections, openingOf } = await import("./open-collection.ts");
+    const client = (this.#client ??= clientOf(this, this.#connection, this.#checks));
+    const opening = settling(() => openCollections(client, [openingOf(name, options)]));
+    return (await outcomeOfCall("collection", opening))[0];
+  }
+
+  /** Rehearses the release of several collections, and writes nothing. */
+  collections<const All extends object>(
+    collections: CollectionDeclarations<All>,
+    options: CollectionsOptions & { readonly dryRun: true },
+  ): Promise<CollectionRehearsals<All>>;
+  /** Opens several collections as `Database.collections` does. */
+  collections<const All extends object>(
+    collections: CollectionDeclarations<All>,
+    options?: CollectionsOptions & { readonly dryRun?: false | undefined },
+  ): Promise<{ [Name in keyof All]: RemoteCollection<RecordOf<All[Name]>, IndexesOf<All[Name]>> }>;
+  async collections(collections: object, options?: CollectionsOptions): Promise<unknown> {
+    const { openCollections, openingsOf } = await import("./open-collection.ts");
+    const client = (this.#client ??= clientOf(this, this.#connection, this.#checks));
+    const open = async (): Promise<object> => {
+      const openings = openingsOf(collections, options);
+      const results = await openCollections(client, openings);
+      return Object.fromEntries(openings.map(({ name }, at) => [name, results[at]]));
+    };
+    return await outcomeOfCall("collections", open());
   }
 
   /** Runs a transaction, after the earlier writes to collections. `run` may be called several times. */

@@ -42,6 +42,7 @@ export function plainCalls({ checks, reporter }: Boundary): CallRunner {
       settling(() => {
         if (UPKEEP.has(call)) {
           checks.unconfined(call);
+          checks.given(call);
           return outsideBodies(work);
         }
         checks.plain(call, options);

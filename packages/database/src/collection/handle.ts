@@ -1,16 +1,11 @@
 /* Makes the handle of a collection from the accessors of its items, for a member and for a client. */
-import type { CollectionRehearsal, CollectionWorkOptions } from "@holdfast/collection";
 import {
-  applyRelease,
-  checkRelease,
-  checkSchema,
+  applyReleases,
   checkStoredArrays,
   type CollectionStore,
   type Declaration,
-  declaredOf,
   decodeRecord,
   ListGuard,
-  migrationsOf,
   notesMaker,
   packerOf,
   type ReadAccess,
@@ -21,37 +16,19 @@ import {
   RecordWriter,
   redeclarer,
   type Release,
-  tryRelease,
-  WORK_OPTIONS,
+  type Shelf,
   type WriteAccess,
 } from "@holdfast/collection/internal";
-import { checkBoolean, oneOf, type OptionChecks, optionsOf, signalOf } from "@holdfast/environment/internal";
+import { optionsOf, signalOf } from "@holdfast/environment/internal";
 import { type Codec, DecodedWatcher, type Watcher, type WatchEvent } from "@holdfast/item-store/internal";
-import { outsideBodies } from "@holdfast/volume-node/light";
+import { asMigration, outsideBodies } from "@holdfast/volume-node/light";
 import { type KeyWatchOptions, WATCH_OPTIONS } from "../items/items.ts";
-import { checkedLater, DURABILITY_OPTIONS } from "../calls/options.ts";
 import { repeatAfter } from "../calls/remedies.ts";
 import type { JOIN } from "../transactions/transaction-types.ts";
 import { admissionOf } from "./admission.ts";
 import { AdmittedWatcher } from "./admitted-watcher.ts";
-import type { Collection, CollectionOptions } from "./types.ts";
-
-type Given = CollectionOptions & { readonly dryRun?: boolean | undefined };
-
-const COLLECTION_OPTIONS: OptionChecks<Given> = {
-  dryRun: checkBoolean,
-  validator: checkSchema,
-  migrations: checkedLater,
-  indexes: checkedLater,
-  create: checkBoolean,
-  encoding: oneOf("structured"),
-  independent: checkBoolean,
-  ...DURABILITY_OPTIONS,
-  ...WORK_OPTIONS,
-};
-
-const NO_SCHEMA =
-  'options has no "schema": pass it as validator, which checks records and converts nothing. Convert before each write, as in put(key, schema.parse(input)); take conversions that change their own result, such as a hash, out of the validator; and add a migration that sets the defaults which stored records lack';
+import type { Opening } from "./options.ts";
+import type { Collection } from "./types.ts";
 
 /** A codec that passes bytes through unchanged, because a collection encodes its items itself. */
 export const AS_ENCODED: Codec<Uint8Array> = { encode: (value) => value, decode: (bytes) => bytes };
@@ -65,7 +42,7 @@ export interface DatasetCalls extends Pick<
 }
 
 /** The accessors of one collection's items. */
-interface Accessors {
+export interface Accessors {
   readonly store: CollectionStore & WriteAccess;
   /**
    * Access for the transactions of long work, such as a migration. They run within a call that `close` already waits
@@ -80,65 +57,58 @@ interface Accessors {
   /** The position at which a watch would begin now. */
   readonly watchHead: () => Promise<string>;
   readonly at: (snapshot: string) => ReadAccess;
+  readonly shelf: () => Shelf;
+  /** What the handles of this database have in common. */
+  readonly database: object;
+  readonly isReadOnly: boolean;
 }
 
-/** The options for opening a collection, after validation. */
-interface Opening extends Omit<Given, "indexes" | "migrations"> {
-  readonly indexes: ReturnType<typeof declaredOf>;
-  /** Undefined for a handle that declares nothing. Like a command, it reads and writes records of any shape. */
-  readonly migrations: Release["migrations"];
+/** What a call wants of one collection. */
+export interface Wanted extends Opening {
+  /** The call that gives the list of migrations, and the validator of their results. It is an earlier one if this one declares nothing. */
+  readonly listing: Opening;
+  /** False for a call from the function of a migration. */
+  readonly mayWrite: boolean;
 }
 
 /** A newly opened collection: its handle, still without the method by which it joins a transaction, and its writer there. */
-interface Opened {
+export interface Opened {
   readonly handle: Records & Omit<Collection<unknown>, keyof Records | typeof JOIN>;
   readonly writerOver: (access: WriteAccess) => RecordWriter;
 }
 
-/** Checks all options before anything is created. */
-export function openingOf(options: CollectionOptions | undefined): Opening {
-  if (Object(options).schema !== undefined) throw new TypeError(NO_SCHEMA);
-  const own = optionsOf<Given>(options, COLLECTION_OPTIONS);
-  const isBare = [own.indexes, own.validator, own.migrations].every((option) => option === undefined);
+export function releaseOf({ steps, shelf, database, isReadOnly }: Accessors, own: Wanted): Release {
+  const { migrations, validator } = own.listing;
   return {
-    ...own,
-    indexes: declaredOf(own.indexes),
-    migrations: isBare ? undefined : migrationsOf(own.migrations),
+    stage: steps,
+    indexes: own.indexes,
+    migrations,
+    packer: packerOf(steps, validator),
+    hasValidator: validator !== undefined,
+    host: { shelf, watch: (names, work) => asMigration({ database, names }, work) },
+    isReadOnly: isReadOnly || !own.mayWrite,
+    onProgress: own.onProgress,
+    signal: own.signal,
   };
 }
 
-/** Rehearses what an opening would do. Without `steps` the collection does not exist yet, so nothing can go wrong. */
-export async function dryRunOver(
-  steps: Accessors["steps"] | undefined,
-  own: Opening,
-): Promise<CollectionRehearsal> {
-  if (steps !== undefined) return await outsideBodies(() => tryRelease(steps, releaseOf(steps, own)));
-  const migrations = (own.migrations ?? []).flatMap(({ name, upcoming }) => (upcoming === true ? [] : name));
-  return { migrations, indexes: own.indexes.map(({ name }) => name), recordsCount: 0, changedCount: 0 };
-}
-
-/** Runs the migrations and builds the indexes that the collection lacks, unless the handle only reads. */
-export async function openOver(
-  accessors: Accessors,
-  own: Opening & { readonly isReadOnly: boolean },
-): Promise<Opened> {
-  const { steps } = accessors;
-  const release = releaseOf(steps, own);
-  const { indexes, migrations, packer } = release;
-  const prepare = ({ onProgress, signal }: CollectionWorkOptions): Promise<void> =>
+/** Makes the handle of a collection whose release has been applied. */
+export async function openOver(accessors: Accessors, own: Wanted): Promise<Opened> {
+  const { steps, isReadOnly } = accessors;
+  const [{ indexes }, { migrations }] = [own, own.listing];
+  const prepare = (signal: AbortSignal | undefined): Promise<void> =>
     outsideBodies(() =>
-      (own.isReadOnly ? checkRelease : applyRelease)(steps, { ...release, onProgress, signal }),
+      applyReleases([releaseOf(accessors, { ...own, mayWrite: true, onProgress: undefined, signal })]),
     );
-  await prepare(own);
   await checkStoredArrays(steps, indexes, own);
   const guard = migrations && new ListGuard(steps, migrations);
   await steps.direct(async (items) => await guard?.check(items));
   const redeclare = redeclarer(accessors.unordered);
   const make = notesMaker(steps);
-  const makeNotes = own.isReadOnly ? undefined : (index: string) => outsideBodies(() => make(index));
+  const makeNotes = isReadOnly ? undefined : (index: string) => outsideBodies(() => make(index));
   const declaration: Declaration = {
     indexes,
-    packer,
+    packer: packerOf(steps, own.validator),
     mayMix: migrations?.some(({ upcoming }) => upcoming === true) === true,
     dropped: new Set(),
     onMissing: (refusal, needed) => repeatAfter(refusal, redeclare(needed)),
@@ -153,17 +123,10 @@ export async function openOver(
   };
 }
 
-function releaseOf(
-  store: WriteAccess,
-  { indexes, migrations, validator, onProgress, signal }: Opening,
-): Release {
-  return { indexes, migrations, packer: packerOf(store, validator), onProgress, signal };
-}
-
 function handleOf(
   { store, steps, asOneCall, items, watchHead, at }: Accessors,
   { declaration, guard }: { readonly declaration: Declaration; readonly guard: ListGuard | undefined },
-  prepare: (options: CollectionWorkOptions) => Promise<void>,
+  prepare: (signal: AbortSignal | undefined) => Promise<void>,
 ): Opened["handle"] {
   const ofDataset: Omit<Opened["handle"], keyof Records> = {
     watch(options) {
@@ -189,7 +152,7 @@ function handleOf(
     rollback: (snapshot, options) =>
       asOneCall(async () => {
         await items.rollback(snapshot, options);
-        await prepare({ signal: signalOf(options) });
+        await prepare(signalOf(options));
       }),
   };
   const upkeep: typeof steps = {

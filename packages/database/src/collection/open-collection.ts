@@ -1,46 +1,48 @@
-/* Opens a collection of a database. A program that has no collection never loads this file. */
-import type { CollectionRehearsal, RecordWriter } from "@holdfast/collection";
-import { checkText } from "@holdfast/environment/internal";
-import type { Durability } from "@holdfast/item-store/internal";
-import { unlessCode } from "@holdfast/platform-node/internal";
+/* Opens the collections of a database. A program that has no collection never loads this file. */
+import type { RecordWriter } from "@holdfast/collection";
+import { copyOf, type Durability } from "@holdfast/item-store/internal";
 import { CallChecks } from "@holdfast/volume-node/light";
 import { CallReporter } from "../calls/call-reporter.ts";
 import { withinCall } from "../calls/within-call.ts";
 import { Items } from "../items/items.ts";
 import { lastingWatch } from "../items/lasting-watch.ts";
 import { openCollectionParts } from "../items/open-dataset.ts";
-import type { Scope } from "../handle/scope.ts";
-import { JOIN, type Joinable } from "../transactions/transaction-types.ts";
+import { Scope } from "../handle/scope.ts";
+import { type DatasetParts, JOIN, type Joinable, type Joining } from "../transactions/transaction-types.ts";
 import { handleAccess, snapshotAccess, transactionAccess, unorderedStore } from "./access.ts";
-import { AS_ENCODED, dryRunOver, openingOf, openOver } from "./handle.ts";
-import type { Collection, CollectionOptions } from "./types.ts";
+import { AS_ENCODED } from "./handle.ts";
+import { openAll, type Reached } from "./opening.ts";
+import type { Opening } from "./options.ts";
+import { fileShelf, itemShelf, type ShelfItems } from "./shelves.ts";
 
-/** Opens a collection of a database. The caller must run this within `scope.call`, so that `close` waits for it. */
-export async function openCollection(
-  home: { readonly scope: Scope; readonly durability: Durability },
-  name: string,
-  options: CollectionOptions | undefined,
-): Promise<Collection<unknown> | CollectionRehearsal> {
-  checkText("name", name);
-  const { scope, durability } = home;
-  const { shared } = scope;
-  const own = openingOf(options);
-  const { dryRun = false, create = true } = own;
-  const opening = openCollectionParts(withinCall(home).scope, name, {
-    durability,
-    ...own,
-    create: create && !dryRun,
-  });
-  const opened = await (dryRun && create ? unlessCode(opening, "ERR_HOLDFAST_DATASET_UNKNOWN") : opening);
-  if (opened === undefined) return await dryRunOver(undefined, own);
+export { openingOf, openingsOf } from "./options.ts";
+
+interface Home {
+  readonly scope: Scope;
+  readonly durability: Durability;
+}
+
+/** The caller must run this within `scope.call`, so that `close` waits for it. */
+export function openCollections(home: Home, openings: readonly Opening[]): Promise<object[]> {
+  const { scope } = home;
+  return openAll(
+    { owner: scope, bodies: scope.shared.bodies, reach: (own, { create }) => reach(home, own, create) },
+    openings,
+  );
+}
+
+async function reach({ scope, durability }: Home, own: Opening, create: boolean): Promise<Reached> {
+  const [{ name }, { shared }] = [own, scope];
+  const opened = await openCollectionParts(scope.steps, name, { durability, ...own, create });
   const parts = { ...opened, scope, encoding: AS_ENCODED };
   const subject = { name, format: shared, wallMs: () => shared.wallMs() };
   const reporter = new CallReporter(shared, { collection: name });
   const checks = new CallChecks(
     { bodies: shared.bodies, clock: shared },
-    { of: "collection", independent: own.independent },
+    { of: "collection", name, independent: own.independent },
   );
   const collection = { subject, parts, checks, reporter };
+  const { folder } = shared.found;
   const accessors = {
     store: handleAccess(collection),
     steps: handleAccess({ ...collection, parts: withinCall(parts) }),
@@ -52,11 +54,34 @@ export async function openCollection(
       return await watcher.ready.finally(() => watcher.close());
     },
     at: (snapshot: string) => snapshotAccess(collection, snapshot),
+    shelf: () => (folder === undefined ? itemShelf(shelfItemsOf(opened, own.signal)) : fileShelf(folder)),
+    database: shared.bodies,
+    isReadOnly: scope.isReadOnly,
   };
-  if (dryRun) return await dryRunOver(accessors.steps, own);
-  const { handle, writerOver } = await openOver(accessors, { ...own, isReadOnly: scope.isReadOnly });
-  const joinable: Joinable<RecordWriter> = {
-    [JOIN]: (joining) => writerOver(transactionAccess(collection, joining, handle)),
+  return {
+    accessors,
+    joinable: ({ handle, writerOver }): Joinable<RecordWriter> =>
+      Object.assign(handle, {
+        [JOIN]: (joining: Joining) => writerOver(transactionAccess(collection, joining, handle)),
+      }),
   };
-  return Object.assign(handle, joinable);
+}
+
+/** The items get an owner of their own, because a member is watched more closely as long as it has one. */
+function shelfItemsOf(
+  { scope: { shared }, dataset }: DatasetParts,
+  signal: AbortSignal | undefined,
+): ShelfItems {
+  const owner = new Scope(shared);
+  return {
+    put: (key, value) =>
+      shared.change(
+        dataset,
+        (port, membership) =>
+          port.write([port.operationOf({ key, value, ephemeral: owner.ownerIn(membership) })], signal),
+        signal,
+      ),
+    get: (key) => dataset.repeat(async (port) => await port.view(key, copyOf, signal), signal),
+    end: () => owner.endEphemeralItems(),
+  };
 }

@@ -1,6 +1,7 @@
 /* The handle of a collection. The package `collection` has its records and indexes; the database adds what every dataset has. */
 import type {
   CollectionMigration,
+  CollectionRehearsal,
   CollectionWorkOptions,
   IndexDeclarations,
   KnownIndexes,
@@ -16,20 +17,53 @@ import type { KeyWatchOptions } from "../items/items.ts";
 import type { DurabilityOptions } from "../calls/options.ts";
 import type { Joinable } from "../transactions/transaction-types.ts";
 
-/** How to open a collection. */
-export interface CollectionOptions<T = unknown, Indexes = IndexDeclarations<T>>
-  extends CollectionWorkOptions, DurabilityOptions, IndependenceOptions {
+/** What a program declares for one collection. Without `validator`, `migrations` and `indexes`, it has the list of the last such call. */
+export interface CollectionDeclaration<T = unknown, Indexes = IndexDeclarations<T>>
+  extends DurabilityOptions, IndependenceOptions {
   /** Gives the type of the records, and validates each write of this handle. A record is stored as it is given, or refused, also for an unknown field. */
   readonly validator?: RecordSchema<unknown, T> | undefined;
   /** All migrations of the collection, oldest first. The unfinished ones are rehearsed, and then run together. Their result must pass the validator. */
   readonly migrations?: readonly CollectionMigration[] | undefined;
   /** The indexes that this program needs. Missing ones are built, and others stay. */
   readonly indexes?: Indexes | undefined;
+  /** If true, the handle reads and writes records of any shape, whatever migrations have run. That is meant for tools. */
+  readonly anyShape?: boolean | undefined;
   /** If false, a missing collection is not created. Default true. */
   readonly create?: boolean | undefined;
   /** Records have no other encoding. It must be named if `open` has a codec, which does not apply to them. */
   readonly encoding?: "structured" | undefined;
 }
+
+/** How to open a collection. */
+export interface CollectionOptions<T = unknown, Indexes = IndexDeclarations<T>>
+  extends CollectionDeclaration<T, Indexes>, CollectionWorkOptions {}
+
+/** How to open several collections. */
+export interface CollectionsOptions extends CollectionWorkOptions {
+  /** If true, the call ends after the rehearsals, and writes nothing. */
+  readonly dryRun?: boolean | undefined;
+}
+
+/** The type of the records that a declaration gives. */
+export type RecordOf<Declaration> =
+  Declaration extends Pick<CollectionDeclaration<infer T>, "validator">
+    ? unknown extends T
+      ? Record<string, unknown>
+      : T
+    : Record<string, unknown>;
+
+/** The indexes that a declaration gives. */
+export type IndexesOf<Declaration> = Declaration extends { readonly indexes: infer Own extends KnownIndexes }
+  ? Own
+  : IndexDeclarations<RecordOf<Declaration>>;
+
+/** The declarations of several collections, by their names. The fields of each index are checked against the collection's validator. */
+export type CollectionDeclarations<All> = {
+  readonly [Name in keyof All]: All[Name] & CollectionDeclaration<RecordOf<All[Name]>>;
+};
+
+/** The results of a dry run of several collections. */
+export type CollectionRehearsals<All> = { [Name in keyof All]: CollectionRehearsal };
 
 /** The options that only try a release. */
 export interface DryRunOptions<T = unknown, Indexes = IndexDeclarations<T>> extends CollectionOptions<

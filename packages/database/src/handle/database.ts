@@ -17,7 +17,16 @@ import type { QueueOptions } from "../queue/options.ts";
 import { openQueue, type Queue } from "../queue/queue.ts";
 import { saveBackup, type SavedBackup, type SaveOptions } from "../backup/backup.ts";
 import { CallReporter, reportCalls } from "../calls/call-reporter.ts";
-import type { Collection, CollectionOptions, DryRunOptions } from "../collection/types.ts";
+import type {
+  Collection,
+  CollectionDeclarations,
+  CollectionOptions,
+  CollectionRehearsals,
+  CollectionsOptions,
+  DryRunOptions,
+  IndexesOf,
+  RecordOf,
+} from "../collection/types.ts";
 import type { DatabaseLock, Lead } from "../locks/database-lock.ts";
 import { destroyWithLedger } from "../items/destroy-dataset.ts";
 import { flush } from "./flush.ts";
@@ -52,6 +61,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
       other: [
         "dataset",
         "collection",
+        "collections",
         "queue",
         "datasets",
         "destroyDataset",
@@ -90,7 +100,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     return new Items(name, parts, new CallReporter(this.#scope.shared, { collection: name }));
   }
 
-  /** Rehearses the pending migrations and the new indexes, and writes nothing. It fails as the same call without `dryRun` would. */
+  /** Rehearses the pending migrations and the new indexes, gives each record to the validator, and writes nothing. */
   collection<
     Value = Record<string, unknown>,
     const Indexes extends IndexDeclarations<Value> = IndexDeclarations<Value>,
@@ -107,8 +117,33 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   async collection(name: string, options?: CollectionOptions): Promise<unknown> {
     this.#checkNamed("collection()", options, 'encoding: "structured"');
     return await this.#scope.call(async () => {
-      const { openCollection } = await import("../collection/open-collection.ts");
-      return await openCollection({ scope: this.#scope, durability: this.durability }, name, options);
+      const { openCollections, openingOf } = await import("../collection/open-collection.ts");
+      const home = { scope: this.#scope, durability: this.durability };
+      return (await openCollections(home, [openingOf(name, options)]))[0];
+    });
+  }
+
+  /** Rehearses the release of several collections, and writes nothing. */
+  collections<const All extends object>(
+    collections: CollectionDeclarations<All>,
+    options: CollectionsOptions & { readonly dryRun: true },
+  ): Promise<CollectionRehearsals<All>>;
+  /**
+   * Opens several collections as {@link collection} does. It rehearses all of them before it creates or writes any.
+   *
+   * @param collections - The options of each collection, by its name.
+   */
+  collections<const All extends object>(
+    collections: CollectionDeclarations<All>,
+    options?: CollectionsOptions & { readonly dryRun?: false | undefined },
+  ): Promise<{ [Name in keyof All]: Collection<RecordOf<All[Name]>, IndexesOf<All[Name]>> }>;
+  async collections(collections: object, options?: CollectionsOptions): Promise<unknown> {
+    return await this.#scope.call(async () => {
+      const { openCollections, openingsOf } = await import("../collection/open-collection.ts");
+      const openings = openingsOf(collections, options);
+      for (const own of openings) this.#checkNamed("collections()", own, 'encoding: "structured" for each');
+      const results = await openCollections({ scope: this.#scope, durability: this.durability }, openings);
+      return Object.fromEntries(openings.map(({ name }, at) => [name, results[at]]));
     });
   }
 

@@ -3,7 +3,7 @@ import { type Cancel, cancellable, onAbort, withAnySignal } from "@holdfast/envi
 import { type CloseOptions, ReadOnlyError } from "@holdfast/member";
 import { type ItemOwner, WEIGHTS } from "@holdfast/item-store/internal";
 import { ClosedError } from "@holdfast/volume";
-import { type Caller, type Membership, pendingCalls } from "@holdfast/volume-node/light";
+import { type Caller, type Membership, pendingCalls, refusalInMigration } from "@holdfast/volume-node/light";
 import { Shutdown } from "../queue/shutdown.ts";
 import type { SharedVolume } from "../opening/shared-volume.ts";
 
@@ -72,9 +72,10 @@ export class Scope implements Caller {
     if (this.isReadOnly) throw new ReadOnlyError();
   }
 
-  /** The same as {@link call} for a change, which a read-only handle refuses. */
+  /** The same as {@link call} for a change, which a read-only handle refuses, and so does the function of a migration. */
   write<R>(work: () => Promise<R>, weight?: number): Promise<R> {
-    return this.isReadOnly ? Promise.reject(new ReadOnlyError()) : this.call(work, weight);
+    const refusal = this.isReadOnly ? new ReadOnlyError() : refusalInMigration();
+    return refusal === undefined ? this.call(work, weight) : Promise.reject(refusal);
   }
 
   /**
@@ -139,6 +140,14 @@ export class Scope implements Caller {
     return this.#owner.value;
   }
 
+  async endEphemeralItems(): Promise<void> {
+    const owner = this.#owner;
+    if (owner === undefined || owner.membership.isOver) return;
+    await owner.value.close().catch(async (error: unknown) => {
+      if (!(await owner.membership.isLostWith(error))) throw error;
+    });
+  }
+
   /**
    * Closes the handle. Idempotent. When `signal` aborts, running jobs return to their queues. If it is the first call's
    * signal, closing also stops waiting for anything else.
@@ -184,11 +193,7 @@ export class Scope implements Caller {
     this.#refuseCalls();
     if (this.#callsCount > 0) await (this.#drained = Promise.withResolvers()).promise;
     await closeAll([...this.#watches, ...this.#holdings]);
-    const owner = this.#owner;
-    if (owner === undefined || owner.membership.isOver) return;
-    await owner.value.close().catch(async (error: unknown) => {
-      if (!(await owner.membership.isLostWith(error))) throw error;
-    });
+    if (this.#owner !== undefined) await this.endEphemeralItems();
   }
 }
 

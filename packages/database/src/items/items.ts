@@ -42,7 +42,7 @@ import {
   type Watcher,
   type WatchEvent,
 } from "@holdfast/item-store/internal";
-import { pendingCalls } from "@holdfast/volume-node/light";
+import { pendingCalls, refusalInMigration } from "@holdfast/volume-node/light";
 import {
   changeOf,
   INCREMENT_OPTIONS,
@@ -295,7 +295,11 @@ export class Items<T = unknown> {
 
   /** See `AdapterItems`. @internal */
   update<R>(key: string, update: (item: Transaction<T>) => Promise<R>, updating: Updating = {}): Promise<R> {
-    const begin = (): Promise<R> => settling(() => this.#writes.update([key], update, updating));
+    const begin = (): Promise<R> =>
+      settling(() => {
+        checkNotInMigration("update");
+        return this.#writes.update([key], update, updating);
+      });
     return this.#reporter?.run("update", "transaction", begin) ?? begin();
   }
 
@@ -432,7 +436,9 @@ export class Items<T = unknown> {
   ): Promise<R> {
     const begin = (): Promise<R> =>
       settling(() => {
-        this.#parts.checks?.plain(name, options);
+        // The handles of adapters have no checks.
+        if (this.#parts.checks !== undefined) this.#parts.checks.plain(name, options);
+        else if (counting !== "other") checkNotInMigration(name);
         return work();
       });
     return this.#reporter?.run(name, counting, begin) ?? begin();
@@ -455,6 +461,11 @@ export class Items<T = unknown> {
     this.#parts.onDecodedUse?.();
     return value === undefined ? undefined : encodeWith(this.#codec, value);
   }
+}
+
+function checkNotInMigration(call: string): void {
+  const refusal = refusalInMigration(call);
+  if (refusal !== undefined) throw refusal;
 }
 
 // With isolatedDeclarations, only an interface can declare a member that is named by a symbol.

@@ -4,10 +4,15 @@
  */
 import { isError } from "@holdfast/environment/internal";
 import { refusalOf } from "@holdfast/item-store/internal";
-import type { WatchedRun } from "./watched-bodies.ts";
 
 /** What a call was made on. Each has its own way into a transaction. */
 export type HandleOf = "dataset" | "collection" | "queue" | "volume";
+
+/** One execution of a program's function whose calls are checked. */
+export interface Run {
+  /** The first call that was refused. It fails the function, also if that has not awaited it. */
+  refusal?: TypeError | undefined;
+}
 
 const CONFINED =
   "is called in a validator or the function of update(), and could wait for that write forever: read first and then write, both in one db.transaction()";
@@ -28,9 +33,17 @@ const REPLACED: Readonly<Record<string, string>> = {
 const unreported: WeakSet<Error> = new WeakSet();
 
 /** The error for a call that bypasses its transaction. The error also fails the transaction's attempt, even if the program catches it. */
-export function refusalIn(run: WatchedRun, call: string, handle: HandleOf): TypeError {
+export function refusalIn(
+  run: Run & { readonly isConfined?: boolean },
+  call: string,
+  handle: HandleOf,
+): TypeError {
   const text = run.isConfined === true ? CONFINED : `${OUTSIDE}: ${adviceOf(call, handle)}`;
-  const refusal = refusalOf({ code: "mistake.transaction", text }, `${call}()`);
+  return failRun(run, refusalOf({ code: "mistake.transaction", text }, `${call}()`));
+}
+
+/** Makes the refusal of a call fail the function that has made it. */
+export function failRun(run: Run, refusal: TypeError): TypeError {
   unreported.add(refusal);
   run.refusal ??= refusal;
   return refusal;

@@ -4,6 +4,7 @@
  */
 import { type Mistake, mistakeInLifetime, mistakeInRange, refusalOf } from "@holdfast/item-store/internal";
 import { type HandleOf, refusalIn } from "./bypasses.ts";
+import { refusalInMigration } from "./migration-calls.ts";
 import type { WatchedBodies } from "./watched-bodies.ts";
 
 /** Whether a handle may be used from within transactions that it takes no part in. */
@@ -25,6 +26,8 @@ export interface Surroundings {
 /** The handle whose calls are checked. */
 export interface CheckedHandle extends IndependenceOptions {
   readonly of: HandleOf;
+  /** Present for a collection. */
+  readonly name?: string;
   /** Finds the mistake of making a call in the handle's encoding. */
   readonly inEncoding?: ((call: string) => Mistake | undefined) | undefined;
 }
@@ -57,6 +60,8 @@ export class CallChecks {
 
   /** Checks the encoding that a call uses, and its options. For a batch, `options` is the array of its changes. */
   given(call: string, options?: unknown): void {
+    const refusal = refusalInMigration(call, this.bodies, this.#handle.name);
+    if (refusal !== undefined) throw refusal;
     if (Array.isArray(options)) for (const change of options) this.#refuse(call, this.#inLifetime(change));
     else if (typeof options === "object" && options !== null)
       this.#refuse(

@@ -5,18 +5,18 @@
  * part of it.
  */
 import { types } from "node:util";
+import type { Run } from "./bypasses.ts";
+import { outsideMigration } from "./migration-calls.ts";
 import { promiseContext, type PromiseContext } from "./promise-context.ts";
 
 /** One execution of a transaction's function (its body) that is watched for calls which bypass the transaction. */
-export interface WatchedRun {
+export interface WatchedRun extends Run {
   readonly bodies: WatchedBodies;
   /** The execution of a transaction's body from which this one was started, perhaps on another database. */
   readonly outer: WatchedRun | undefined;
   /** True for code that a write waits for while it blocks later calls on its keys, such as a validator. */
   readonly isConfined?: boolean;
   isOver: boolean;
-  /** The first call that was refused. It fails the transaction, also if the body has not awaited it. */
-  refusal?: TypeError;
 }
 
 const runs: PromiseContext<WatchedRun> = promiseContext();
@@ -69,11 +69,11 @@ export class WatchedBodies {
 }
 
 /**
- * Calls code that is independent of any transaction, such as a job's handler or a listener, even if a transaction's body
- * has triggered it.
+ * Calls code that is independent of any transaction or migration, such as a job's handler or a listener, even if the
+ * function of one has triggered it.
  */
 export function outsideBodies<R>(work: () => R): R {
-  return runs.within(undefined, work);
+  return runs.within(undefined, () => outsideMigration(work));
 }
 
 function end(run: WatchedRun): void {

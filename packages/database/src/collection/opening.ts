@@ -1,0 +1,106 @@
+/* Opens the collections of one call, for a member and for a client. None is created or written before all have passed their rehearsals. */
+import type { CollectionRehearsal } from "@holdfast/collection";
+import { applyReleases, tryReleases } from "@holdfast/collection/internal";
+import { cancellable } from "@holdfast/environment/internal";
+import { unlessCode } from "@holdfast/platform-node/internal";
+import { isInMigration, outsideBodies, type WatchedBodies } from "@holdfast/volume-node/light";
+import { type Accessors, openOver, type Opened, releaseOf, type Wanted } from "./handle.ts";
+import type { Opening } from "./options.ts";
+
+/** How a database or a client reaches its collections. */
+export interface Door {
+  /** The handle on which the program makes its calls. */
+  readonly owner: object;
+  readonly bodies: WatchedBodies;
+  /** @throws `ERR_HOLDFAST_DATASET_UNKNOWN` for a missing collection that it does not create. */
+  reach(own: Opening, options: { readonly create: boolean }): Promise<Reached>;
+}
+
+/** A collection that exists. */
+export interface Reached {
+  readonly accessors: Accessors;
+  /** Adds the method by which the handle joins a transaction. */
+  joinable(opened: Opened): object;
+}
+
+/** What the calls on one handle have declared for one collection. */
+interface Calls {
+  /** That of the last call that has succeeded. */
+  last?: Opening;
+  /** Settles when all calls have ended. */
+  ended?: Promise<unknown>;
+}
+
+const callsOfOwners: WeakMap<object, Map<string, Calls>> = new WeakMap();
+
+/** Resolves with the handle of each collection, or with its rehearsal in a dry run. */
+export function openAll(door: Door, openings: readonly Opening[]): Promise<object[]> {
+  const byName = callsOfOwners.getOrInsertComputed(door.owner, () => new Map());
+  const mayWrite = !isInMigration();
+  // The earlier call may be waiting for the function that makes this one.
+  const mayWait = mayWrite && door.bodies.calling === undefined;
+  const wantedOf = async (own: Opening): Promise<Wanted> => {
+    const calls = own.isBare ? byName.get(own.name) : undefined;
+    if (mayWait && calls?.ended !== undefined) await cancellable(calls.ended, own.signal, "the opening");
+    return { ...own, mayWrite, listing: calls?.last ?? own };
+  };
+  const listing = openings.filter((own) => !own.isBare && own.anyShape !== true && own.dryRun !== true);
+  const opening = outsideBodies(async () => {
+    const wanted = await Promise.all(openings.map(wantedOf));
+    const results = await (openings[0]?.dryRun === true ? tryAll(door, wanted) : applyAll(door, wanted));
+    for (const own of listing) byName.getOrInsert(own.name, {}).last = own;
+    return results;
+  });
+  for (const { name } of listing) {
+    const calls = byName.getOrInsert(name, {});
+    calls.ended = Promise.allSettled([calls.ended, opening]).then(() => {});
+  }
+  return opening;
+}
+
+async function tryAll(door: Door, all: readonly Wanted[]): Promise<CollectionRehearsal[]> {
+  const found = await findAll(door, all);
+  const tried = await tryReleases(Array.from(found, ([own, { accessors }]) => releaseOf(accessors, own)));
+  // Nothing can go wrong in a collection that does not exist yet.
+  return all.map(
+    ({ name, listing: { migrations = [] }, indexes }) =>
+      tried.get(name) ?? {
+        migrations: migrations.flatMap((migration) => (migration.upcoming === true ? [] : migration.name)),
+        indexes: indexes.map((index) => index.name),
+        recordsCount: 0,
+        changedCount: 0,
+      },
+  );
+}
+
+async function applyAll(door: Door, all: readonly Wanted[]): Promise<object[]> {
+  // A single collection waits for no other rehearsal, so it is created at once.
+  const found = all.length === 1 ? new Map<Wanted, Reached>() : await findAll(door, all);
+  const releasesOf = (some: readonly Wanted[]): ReturnType<typeof releaseOf>[] =>
+    some.map((own) => releaseOf((found.get(own) as Reached).accessors, own));
+  const missing = all.filter((own) => !found.has(own));
+  await applyReleases(releasesOf([...found.keys()]), async () => {
+    for (const own of missing)
+      found.set(own, await door.reach(own, { create: own.mayWrite && own.create !== false }));
+    return releasesOf(missing);
+  });
+  const handles: object[] = [];
+  for (const own of all) {
+    const reached = found.get(own) as Reached;
+    handles.push(reached.joinable(await openOver(reached.accessors, own)));
+  }
+  return handles;
+}
+
+/** The collections that exist. */
+async function findAll(door: Door, all: readonly Wanted[]): Promise<Map<Wanted, Reached>> {
+  const found = new Map<Wanted, Reached>();
+  for (const own of all) {
+    const finding = door.reach(own, { create: false });
+    const reached = await (own.create === false
+      ? finding
+      : unlessCode(finding, "ERR_HOLDFAST_DATASET_UNKNOWN"));
+    if (reached !== undefined) found.set(own, reached);
+  }
+  return found;
+}
