@@ -10,13 +10,11 @@
 import { is, open } from "holdfast";
 
 const db = await open("./shop-data");
-const customers = await db.collection("customers", {
-  indexes: { email: { fields: ["email"], unique: true } },
-});
-const products = await db.collection("products", { indexes: { price: { fields: ["cents"] } } });
-const orders = await db.collection("orders", {
+const { customers, products, orders } = await db.collections({
+  customers: { indexes: { email: { fields: ["email"], unique: true } } },
+  products: { indexes: { price: { fields: ["cents"] } } },
   // The report finds the included fields in the index, so it reads no order.
-  indexes: { placed: { fields: ["customer", "at"], include: ["product", "cents"] } },
+  orders: { indexes: { placed: { fields: ["customer", "at"], include: ["product", "cents"] } } },
 });
 
 class Refusal extends Error {}

@@ -1,4 +1,5 @@
 /* What the tests of `open` begin with. Everything is taken away when a test has finished. */
+import { AsyncLocalStorage } from "node:async_hooks";
 import { join } from "node:path";
 import { makeClientKey, type Volume } from "@holdfast/volume-node";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
@@ -76,3 +77,6 @@ export async function all<T>(steps: AsyncIterable<T>): Promise<T[]> {
   for await (const item of steps) items.push(item);
   return items;
 }
+
+/** Makes a call as another part of the program would, although the function of a migration chooses the moment. */
+export const beside: <R>(work: () => R) => R = AsyncLocalStorage.snapshot();

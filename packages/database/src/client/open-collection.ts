@@ -109,10 +109,13 @@ function shelfItemsOf(dataset: RemoteDataset, signal: AbortSignal | undefined): 
       write(part);
     }, options);
   return {
-    put: (key, value) => change((part) => part.put(key, value, { ephemeral: true }), { signal }),
-    get: (key) => dataset.get(key, { signal }),
-    async end(keys) {
-      for (const key of keys) await change((part) => part.delete(key));
+    put: (items) =>
+      change((part) => items.forEach(({ key, value }) => part.put(key, value, { ephemeral: true })), {
+        signal,
+      }),
+    getMany: (keys) => dataset.getMany(keys, { signal }),
+    async end(all) {
+      for (const keys of all) await change((part) => keys.forEach((key) => part.delete(key)));
     },
   };
 }

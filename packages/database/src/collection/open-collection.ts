@@ -1,6 +1,6 @@
 /* Opens the collections of a database. A program that has no collection never loads this file. */
 import type { RecordWriter } from "@holdfast/collection";
-import { copyOf, type Durability } from "@holdfast/item-store/internal";
+import type { Durability } from "@holdfast/item-store/internal";
 import { CallChecks } from "@holdfast/volume-node/light";
 import { CallReporter } from "../calls/call-reporter.ts";
 import { withinCall } from "../calls/within-call.ts";
@@ -74,14 +74,19 @@ function shelfItemsOf(
 ): ShelfItems {
   const owner = new Scope(shared);
   return {
-    put: (key, value) =>
+    put: (items) =>
       shared.change(
         dataset,
-        (port, membership) =>
-          port.write([port.operationOf({ key, value, ephemeral: owner.ownerIn(membership) })], signal),
+        (port, membership) => {
+          const ephemeral = owner.ownerIn(membership);
+          return port.write(
+            items.map((item) => port.operationOf({ ...item, ephemeral })),
+            signal,
+          );
+        },
         signal,
       ),
-    get: (key) => dataset.repeat(async (port) => await port.view(key, copyOf, signal), signal),
+    getMany: (keys) => dataset.repeat(async (port) => await port.getMany(keys, signal), signal),
     end: () => owner.endEphemeralItems(),
   };
 }

@@ -9,19 +9,19 @@ import { randomUUID } from "node:crypto";
 import { type FileHandle, open, unlink } from "node:fs/promises";
 import { join } from "node:path";
 import { KEPT_RESULTS, type Shelf } from "@holdfast/collection/internal";
-import { MIB } from "@holdfast/environment/internal";
+import { KIB } from "@holdfast/environment/internal";
 import { FileError } from "@holdfast/text";
 
 /** The ephemeral items of one rehearsal. */
 export interface ShelfItems {
-  put(key: string, value: Uint8Array): Promise<void>;
-  get(key: string): Promise<Uint8Array | undefined>;
-  /** Ends the items with these keys. */
-  end(keys: readonly string[]): Promise<void>;
+  put(items: readonly { readonly key: string; readonly value: Uint8Array }[]): Promise<void>;
+  getMany(keys: readonly string[]): Promise<(Uint8Array | undefined)[]>;
+  /** Ends all items. It gets their keys, some at a time. */
+  end(keys: Iterable<readonly string[]>): Promise<void>;
 }
 
-/** A batch with a long record would be too long for one item. */
-const PIECE_BYTES = MIB;
+/** The size of an item, and the number of those in one call. Both fit the limits of a small volume. */
+const [PIECE_BYTES, PIECES_COUNT] = [16 * KIB, 16];
 
 export function fileShelf(folder: string): Shelf {
   const path = join(folder, `.rehearsal-${randomUUID()}`);
@@ -56,29 +56,30 @@ export function fileShelf(folder: string): Shelf {
 }
 
 export function itemShelf(items: ShelfItems): Shelf {
-  const [prefix, keys]: [string, string[]] = [KEPT_RESULTS + randomUUID(), []];
+  const prefix = KEPT_RESULTS + randomUUID();
+  let [count, isClosed] = [0, false];
+  function* keysIn(first: number, end: number): Generator<string[]> {
+    for (let from = first; from < end; from += PIECES_COUNT)
+      yield Array.from({ length: Math.min(PIECES_COUNT, end - from) }, (_, at) => `${prefix}${from + at}`);
+  }
   const fetch = async (first: number, end: number): Promise<Uint8Array | undefined> => {
-    const pieces: Uint8Array[] = [];
-    for (const key of keys.slice(first, end)) {
-      const piece = await items.get(key);
-      if (piece === undefined) return undefined;
-      pieces.push(piece);
-    }
-    return Buffer.concat(pieces);
+    const pieces = (await Array.fromAsync(keysIn(first, end), (keys) => items.getMany(keys))).flat();
+    return pieces.every((piece) => piece !== undefined) ? Buffer.concat(pieces) : undefined;
   };
   return {
     async keep(bytes) {
-      const first = keys.length;
-      for (let start = 0; start < bytes.length; start += PIECE_BYTES) {
-        const key = `${prefix}${keys.length}`;
-        keys.push(key);
-        await items.put(key, bytes.subarray(start, start + PIECE_BYTES));
-      }
-      return fetch.bind(undefined, first, keys.length);
+      const first = count;
+      count += Math.ceil(bytes.length / PIECE_BYTES);
+      let start = 0;
+      for (const keys of keysIn(first, count))
+        await items.put(keys.map((key) => ({ key, value: bytes.subarray(start, (start += PIECE_BYTES)) })));
+      return fetch.bind(undefined, first, count);
     },
     async close() {
+      if (isClosed || count === 0) return;
+      isClosed = true;
       // An error here would hide how the release has ended. The items then end with their owner.
-      if (keys.length > 0) await Promise.allSettled([items.end(keys.splice(0))]);
+      await Promise.allSettled([items.end(keysIn(0, count))]);
     },
   };
 }

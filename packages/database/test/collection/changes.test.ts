@@ -1,11 +1,11 @@
 /* Builds and migrations. The model test has them beside other processes and kills. */
 import { expect, test } from "vitest";
-import { all, openHere } from "../stage.ts";
+import { all, beside, openHere } from "../stage.ts";
 import { INDEXES, manyUsers, migrateUsers, openUsers, type User, usersOf } from "./users.ts";
 
 async function unindexed(count: number) {
   const db = await openHere(":memory:");
-  const older = await db.collection<User>("users");
+  const older = await db.collection<User>("users", { anyShape: true });
   await older.batch(manyUsers(count));
   return { db, older };
 }
@@ -83,13 +83,12 @@ test("a rollback to the time before an index builds that index again", async () 
 test("a migration resumes after an error, and rewrites each record once for all its callers", async () => {
   const { db, older } = await unindexed(600);
   await usersOf(db);
-  let callsCount = 0;
   const migrate = (badKey?: string) =>
-    migrateUsers(db, (user, key) =>
-      key === badKey && (callsCount += 1) > 1
-        ? Promise.reject(new Error("bad"))
-        : { ...user, points: Number(user.points) + 1000 },
-    );
+    migrateUsers(db, async (user, key) => {
+      if (key === badKey && user.team === "bad") throw new Error("bad");
+      if (key === badKey) await beside(() => older.put(key, { ...user, team: "bad" }));
+      return { ...user, team: "red", points: Number(user.points) + 1000 };
+    });
   await expect(migrate("00300")).rejects.toThrow(/has stopped after \d+ records.*bad/);
 
   await Promise.all([migrate(), migrate()]);

@@ -180,7 +180,7 @@ test("a collection commits together with the datasets of a transaction, or not a
 
 test("a client has validators, migrations and snapshots", async () => {
   const { client } = await opened("past");
-  const users = await client.collection("past");
+  const users = await client.collection("past", { anyShape: true });
   await users.put("ada", ADA);
   void users.put("bob", { email: "bob@x" });
   await users.snapshot("one");

@@ -7,7 +7,7 @@ import { withRawItems } from "./raw-items.ts";
 test("an open handle notices a rollback to the time before a migration that 0.6 has run", async () => {
   const folder = await newFolder();
   const db = await openHere(folder);
-  const bare = await db.collection("things");
+  const bare = await db.collection("things", { anyShape: true });
   await bare.put("key", {});
   await bare.snapshot("before");
   await withRawItems(folder, (items) => items.put("ma", JSON.stringify({ doneCount: 1, isDone: true })));

@@ -1,6 +1,6 @@
 /* A record expires while a call is at work on it. */
 import { afterEach, expect, test, vi } from "vitest";
-import { openHere } from "../stage.ts";
+import { beside, openHere } from "../stage.ts";
 
 afterEach(() => void vi.useRealTimers());
 
@@ -9,14 +9,15 @@ test.each(["update", "a migration"] as const)(
   async (call) => {
     const db = await openHere(":memory:");
     await db.collection("codes", { indexes: { code: { fields: ["code"], unique: true } } });
-    const codes = await db.collection("codes");
+    const codes = await db.collection("codes", { anyShape: true });
     vi.useFakeTimers();
     await codes.put("ada", { code: 1 }, { expiresMs: 1000 });
-    // The record outlasts the rehearsal of a migration, and expires during its pass.
-    const slowly = (): { code: number } => (
-      vi.advanceTimersByTime(call === "update" ? 2000 : 600),
-      { code: 2 }
-    );
+    // The record changes during the rehearsal of a migration, and expires while the pass calls the function again.
+    const slowly = async ({ code }: { code?: unknown }): Promise<{ code: number }> => {
+      if (call === "update" || code === 0) vi.advanceTimersByTime(2000);
+      else await beside(() => codes.update("ada", () => ({ code: 0 })));
+      return { code: 2 };
+    };
 
     await (call === "update"
       ? codes.update("ada", slowly)

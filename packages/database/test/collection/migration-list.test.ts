@@ -19,7 +19,7 @@ const step = (name: string) => ({
 });
 
 async function withRecord(db: Pick<Database, "collection">, ...names: string[]) {
-  const bare = await db.collection<{ steps: string }>("things");
+  const bare = await db.collection<{ steps: string }>("things", { anyShape: true });
   await bare.put("key", { steps: "" });
   await db.collection("things", { migrations: names.map(step) });
   return bare;
@@ -52,7 +52,7 @@ test.for([
   },
 );
 
-test("a handle that declares anything needs the list, and a bare one does not", async () => {
+test("a handle that declares anything needs the list, and one that declares nothing has that of the last call", async () => {
   const db = await openHere(":memory:");
   await withRecord(db, "a");
 
@@ -202,7 +202,7 @@ describe.each(["member", "client"])("the open handle of a %s", (kind) => {
     await bare.snapshot("before");
     const lagging = (await user.collection("things", { indexes })).watch();
     // This watcher leaves the changes in the memory of the member.
-    await using prompt = (await user.collection("things")).watch();
+    await using prompt = (await user.collection("things", { anyShape: true })).watch();
     await Promise.all([lagging.ready, prompt.ready]);
     await db.collection("things", { migrations: [step("a")] });
     await prompt.next();

@@ -10,7 +10,7 @@ const step = (name: string) => ({ name, change: ({ steps }: Value) => ({ steps: 
 
 async function withRecord(location: string = ":memory:") {
   const db = await openHere(location);
-  const plain = await db.collection<Value>("things");
+  const plain = await db.collection<Value>("things", { anyShape: true });
   await plain.put("key", { steps: "" });
   return { db, plain, stepsOf: async () => (await plain.get("key")).steps };
 }

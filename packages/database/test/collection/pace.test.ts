@@ -31,7 +31,10 @@ test.each(["build", "migration", "removal"])(
   "a %s waits for lagging merges, and writers do not",
   async (work) => {
     const db = await openHere(await newFolder());
-    const users = await db.collection<User>("users", work === "removal" ? { indexes: INDEXES } : {});
+    const users = await db.collection<User>(
+      "users",
+      work === "removal" ? { indexes: INDEXES } : { anyShape: true },
+    );
     await users.batch(manyUsers(100));
     const lag = lagMerges();
     const events: string[] = [];

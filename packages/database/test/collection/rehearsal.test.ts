@@ -7,7 +7,7 @@ import { expect, onTestFinished, test, vi } from "vitest";
 import * as z from "zod";
 import type { CollectionOptions } from "../../src/index.ts";
 import { Items } from "../../src/items/items.ts";
-import { all, openHere } from "../stage.ts";
+import { all, beside, openHere } from "../stage.ts";
 import type { Value } from "./model/schemas.ts";
 import { withRawItems } from "./raw-items.ts";
 
@@ -18,7 +18,7 @@ const addLevel = only((thing) => ({ ...thing, level: 1 }));
 
 async function filled(count: number, location: string = ":memory:") {
   const db = await openHere(location);
-  const bare = await db.collection<Value>("things");
+  const bare = await db.collection<Value>("things", { anyShape: true });
   await bare.batch(Array.from({ length: count }, (_, n) => ({ key: numberedKey(n), value: { n } })));
   const start = (options: CollectionOptions<Value>) => db.collection<Value>("things", options);
   const levelsCount = async () => (await all(bare.scan())).filter(({ value }) => value.level === 1).length;
@@ -112,25 +112,25 @@ test("a dry run tells what a release would do, or fails as it would, also on a h
   ]);
 });
 
-test("a rehearsal that finds nothing to change needs no pass, but its migration is recorded", async () => {
+test("a migration that changes nothing is recorded, and tries each record once", async () => {
   const { start } = await filled(1000);
   const change = vi.fn((thing: Value) => thing);
 
   await start({ migrations: only(change) });
 
-  expect(change.mock.calls.length).toBeLessThan(1100);
+  expect(change.mock.calls.length).toBe(1000);
   expect(await start({ migrations: only(change), dryRun: true } as never)).toMatchObject({ migrations: [] });
   await expect(start({ migrations: [] })).rejects.toMatchObject({ facts: { migration: "only" } });
 });
 
-test("a record that the earlier release writes during such a rehearsal is still migrated", async () => {
+test("a record that the earlier release writes during the rehearsal is still migrated", async () => {
   const { bare, start } = await filled(1000);
   const older = await start({ migrations: [] });
   let written: Promise<void> | undefined;
 
   await start({
     migrations: only(async (thing) => {
-      await (written ??= older.put("0500", { n: "500" }));
+      await (written ??= beside(() => older.put("0500", { n: "500" })));
       return { n: Number(thing.n) };
     }),
   });
@@ -142,7 +142,7 @@ test("a record that is spoiled after the rehearsal stops the pass, and the datab
   const { db, bare, start, levelsCount } = await filled(200);
   const release = { validator: z.object({ n: z.number(), level: z.number() }), migrations: addLevel };
   const change = async (thing: Value, key: string) => {
-    if (key === "0199") await bare.put("0100", { n: "spoiled" });
+    if (key === "0199") await beside(() => bare.put("0100", { n: "spoiled" }));
     return { ...thing, level: 1 };
   };
 

@@ -39,7 +39,7 @@ const ZOD = pathToFileURL(createRequire(import.meta.url).resolve("zod")).href;
 test("a field is renamed in a rolling deploy, and rolled back, without a failed call or a misread assignment", async () => {
   const folder = await newFolder();
   const db = await openHere(folder);
-  const tickets = await db.collection<Ticket>("tickets");
+  const tickets = await db.collection<Ticket>("tickets", { anyShape: true });
   await tickets.batch(
     Array.from({ length: TICKETS_COUNT }, (_, at) => {
       const name = at % 20 === 0 ? "pinned" : "ada";

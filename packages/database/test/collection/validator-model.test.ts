@@ -85,7 +85,7 @@ function inPlace({ "~standard": { validate } }: RecordSchema): RecordSchema {
 async function play({ open }: typeof subject, library: "zod" | "valibot" | "arktype"): Promise<number[]> {
   const db = await open(":memory:", { volume: { ...timeOptions() } });
   onTestFinished(() => db.close());
-  const plain = await db.collection<Value>("records");
+  const plain = await db.collection<Value>("records", { anyShape: true });
   await plain.put("key", {});
   let [storedCount, refusedCount] = [0, 0];
   for (let seed = SEED; seed < SEED + SCHEMAS; seed += 1) {
