@@ -35,6 +35,7 @@ export interface CollectionImport {
   readonly dataset: string;
   readonly keyPrefix: Buffer | undefined;
   readonly isDryRun: boolean;
+  readonly isRecordsOnly: boolean;
   /** The migrations that the user says all records have passed. */
   readonly migrated: readonly string[] | undefined;
 }
@@ -76,6 +77,8 @@ export class ImportedCollection {
   #hasUndescribed = false;
   /** True once the collection has the migrations of `--migrated`. */
   #hasStated = false;
+  /** True once an import of only the records has compared their migrations with those of the collection. */
+  #isCompared = false;
 
   private constructor({ access, info, records }: FoundCollection, command: CollectionImport) {
     this.#store = info && commandStore(access, info);
@@ -126,6 +129,7 @@ export class ImportedCollection {
 
   /** Checks that the collection will know which migrations the record of this line has passed. @throws {@link UsageError} */
   checkLine({ where, key, migrated, isFirst }: ExportLine): Promise<void> | undefined {
+    if (this.#command.isRecordsOnly) return this.#isCompared ? undefined : this.#warnOfLacking(migrated);
     if (isFirst) this.#isEachNamed = migrated !== undefined && this.#stated === undefined;
     if (this.#passed === undefined) {
       if (migrated !== undefined && migrated[0] > 0)
@@ -192,8 +196,21 @@ export class ImportedCollection {
     );
   }
 
+  async #ownMigrations(): Promise<readonly string[]> {
+    return (await this.#store?.read((items) => compareMigrations(items, new Map())))?.surplus ?? [];
+  }
+
+  async #warnOfLacking([, last]: Migrated = [0]): Promise<void> {
+    this.#isCompared = true;
+    if (last === undefined || this.#stated !== undefined || (await this.#ownMigrations()).includes(last))
+      return;
+    this.#warnings.add(
+      `the records have passed the migration "${last}", but "${this.#command.dataset}" has not, so a program that lists it runs it again: to avoid that, import them into a new collection, and add --migrated NAMES`,
+    );
+  }
+
   async #checkUndescribed(where: string): Promise<void> {
-    const [name] = (await this.#store?.read((items) => compareMigrations(items, new Map())))?.surplus ?? [];
+    const [name] = await this.#ownMigrations();
     if (name !== undefined)
       throw new UsageError(
         `${where}: the source does not say that its records have passed the migration "${name}" of "${this.#command.dataset}": keep the first line of an export first, or add --records-only if they have passed all of its migrations. If they have not, import them into a new collection`,
@@ -225,7 +242,7 @@ export class ImportedCollection {
       if (!(cause instanceof TypeError || cause instanceof RangeError || cause instanceof HoldfastError))
         throw cause;
       throw new UsageError(
-        `${where} has a "${DESCRIPTION_FIELD}" that this release cannot restore: ${cause.message}; --records-only leaves it out`,
+        `${where} has a "${DESCRIPTION_FIELD}" that this release cannot restore: ${cause.message}; --records-only leaves it out, and --migrated NAMES then keeps the migrations`,
         { cause },
       );
     }

@@ -153,7 +153,7 @@ export function addImportCommand(program: Command): void {
         types: typeOptions(flags),
         replaces: flags.replace === true,
         isRecordsOnly: flags.recordsOnly === true,
-        migrated: flags.migrated?.split(/[,\s]+/).filter((name) => name !== ""),
+        migrated: flags.migrated?.split(",").map((name) => name.trim()),
         dropsTypes: flags.dropTypes === true,
         batchCount: parseCount("--batch", flags.batch, { least: 1, most: BATCH_COUNT_MAX }),
         skipsInvalid: skipInvalid || skipped !== undefined,

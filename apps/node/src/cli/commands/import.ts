@@ -313,8 +313,7 @@ class ImportRun {
 
   #checkLine({ key, record }: PendingChange, isFirst: boolean): Promise<void> | undefined {
     const { collection } = this.#target;
-    if (collection === undefined || this.#command.isRecordsOnly || !isExportedItem(record, this.#rule))
-      return undefined;
+    if (collection === undefined || !isExportedItem(record, this.#rule)) return undefined;
     const migrated = migratedIn(record);
     return migrated === undefined && !hasTextValue(record)
       ? undefined

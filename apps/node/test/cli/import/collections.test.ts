@@ -290,6 +290,26 @@ test("lines that were sorted, split or parsed by a script pass no migration twic
   }
 });
 
+test(
+  "--records-only does not repeat a migration in silence, and keeps it with --migrated",
+  LONG,
+  async () => {
+    await using shop = await shopNamed("only");
+    const whole = (await linesAfter(shop, CENTS)).join("");
+
+    expect([
+      await shop.load(whole, "--collection bare --records-only"),
+      await shop.load(whole, "--collection kept --records-only --migrated cents"),
+      await shop.load(whole, "--collection kept --records-only"),
+    ]).toMatchObject([
+      { code: 0, stderr: expect.stringMatching(/"cents".*runs it again.*--migrated/) },
+      QUIET,
+      QUIET,
+    ]);
+    expect(await shop.prices("kept")).toEqual([700, 900]);
+  },
+);
+
 test("concatenated files do not put euros among cents, or cents among euros", LONG, async () => {
   await using shop = await shopNamed("joined");
   const [[oldLamp = "", oldRug = ""], [lamp = "", rug = ""]] = [
