@@ -187,14 +187,14 @@ test("values that the older release cannot read wait for the format, and its cli
     `const items = await open(folder, { volume: { name: "web-1" } }); ${OBEY}`,
   );
   await older.ask("items.put('count', 1)");
-  const opened = `const records = await items.collection("records"); 
+  const opened = `const records = await items.collection("records", { anyShape: true });
     const view = (await (await (await import(HOLDFAST)).openVolume(folder + "/volume.hf")).dataset()).as(), doors = [items, records, view];
     const migrate = () => items.collection("records", { migrations: [{ name: "at", change: () => ({ at }) }] }).then(() => "done", ({ code }) => code);`;
   const serve = `volume().serveClients({ listen: "tls://127.0.0.1:0", clients: [{ key: ${KEY}, read: ["*"], write: ["*"] }] })`;
   const member = new Process(folder, MEMBER + NEW_VALUES + opened + OBEY, { module });
   const address = await member.ask<string>(`${serve}.then(({ address }) => address)`);
   const connected = `const remote = await (await import(HOLDFAST)).connect("${address}", { key: ${KEY} });
-    const records = await remote.collection("records"); const doors = [(await remote.dataset()).as(), records];`;
+    const records = await remote.collection("records", { anyShape: true }); const doors = [(await remote.dataset()).as(), records];`;
   const newClient = new Process(folder, connected + NEW_VALUES + OBEY, { module });
   const oldClient = new Process(folder, connected + OBEY);
   const oldPut = "records.put('old', {}).then(() => 'stored', ({ message }) => message)";

@@ -27,6 +27,8 @@ interface Order {
   readonly passes: number;
 }
 
+const ANY_SHAPE = { anyShape: true } as const;
+
 const RED_LIST = { where: { "team.name": "red" }, orderBy: ["points"] } as const;
 
 const keysOf = (records: readonly { key: string }[]): string[] => records.map(({ key }) => key);
@@ -34,9 +36,11 @@ const keysOf = (records: readonly { key: string }[]): string[] => records.map(({
 describe.each(["0.4.0", "0.5.0", "0.6.0", "0.7.0"])("the collections of release %s", (release) => {
   test("are whole in a folder whose process was killed during a build", () =>
     withFixture(`${release}/collections`, async (db) => {
-      const monday = (await db.collection("users")).at("monday");
+      const monday = (await db.collection("users", ANY_SHAPE)).at("monday");
       expect(keysOf(await all(monday.by("rank").scan()))).toEqual(["alan", "ada"]);
-      expect(await (await db.collection("orders")).indexes()).toMatchObject([{ state: "building" }]);
+      expect(await (await db.collection("orders", ANY_SHAPE)).indexes()).toMatchObject([
+        { state: "building" },
+      ]);
 
       await expectUsers(db);
       await expectValues(db);
@@ -57,7 +61,13 @@ describe.each(["0.4.0", "0.5.0", "0.6.0", "0.7.0"])("the collections of release 
     const plan = await (await db.collection("users")).explain(RED_LIST);
     expect(plan).toMatchObject({ index: "rank", sorts: false });
     await expectValues(db);
+    for (const words of [
+      ["export", data, join(folder, "orders.jsonl"), "--collection", "orders"],
+      ["import", data, join(folder, "orders.jsonl"), "--collection", "copy"],
+    ])
+      expect(await runHere(words)).toMatchObject({ code: 0 });
     await expectPassesToEnd(db);
+    await expectPassesToEnd(db, "copy");
   });
 });
 
@@ -132,18 +142,22 @@ async function expectValues(db: Database): Promise<void> {
 }
 
 /** The migration must not pass a record again that the release has passed. */
-async function expectPassesToEnd(db: Database): Promise<void> {
-  const stored = await all((await db.collection<Order>("orders")).scan());
+async function expectPassesToEnd(db: Database, name = "orders"): Promise<void> {
+  const stored = await all((await db.collection<Order>(name, ANY_SHAPE)).scan());
   expect(new Set(stored.map(({ value }) => value.passes))).toEqual(new Set([0, 1]));
   expect((await db.status()).problems).toContainEqual(expect.stringContaining("The migration pass of"));
   const indexes = { cents: { fields: ["cents"] } } as const;
-  await expect(db.collection("orders", { indexes })).rejects.toMatchObject({ facts: { migration: "pass" } });
+  await expect(db.collection(name, { indexes })).rejects.toMatchObject({ facts: { migration: "pass" } });
 
-  const orders = await db.collection<Order>("orders", {
-    indexes,
-    migrations: [{ name: "pass", change: (order) => ({ ...order, passes: order["passes"] + 1 }) }],
-  });
+  const called: string[] = [];
+  const change = (order: Order, key: string): Order => {
+    called.push(key);
+    return { ...order, passes: order.passes + 1 };
+  };
 
+  const orders = await db.collection<Order>(name, { indexes, migrations: [{ name: "pass", change }] });
+
+  expect(called).toEqual(keysOf(stored.filter(({ value }) => value.passes === 0)));
   expect((await all(orders.by("cents").scan())).map(({ value }) => value)).toEqual(
     Array.from({ length: ORDERS_COUNT }, (_, cents) => ({ cents, passes: 1 })),
   );

@@ -73,7 +73,7 @@ describe.each(["0.7.0"])("among the records of release %s", (release) => {
 
   test("each cursor continues its own order, and no other one", () =>
     withFixture(`${release}/migrations`, async (db) => {
-      const [players, told] = [await db.collection("players"), await db.dataset("told")];
+      const [players, told] = [await db.collection("players", { anyShape: true }), await db.dataset("told")];
       const orders = [
         { name: "key", own: players, other: players.by("worst"), keys: ["ada", "alan", "grace"] },
         {

@@ -369,17 +369,16 @@ test("reindex prints all duplicates of a new unique index, and adds nothing", as
 });
 
 test("status and the status page report a migration that was abandoned, until a release finishes it", async () => {
-  const others = Object.fromEntries(Array.from({ length: 40 }, (_, at) => [`u${at}`, {}]));
+  const others = Object.fromEntries(Array.from({ length: 300 }, (_, at) => [`u${at}`, {}]));
   const { folder } = await made("abandoned", others);
   const db = await openHere(folder);
-  const seen = new Set<string>();
-  // The rehearsal passes, and the pass fails at the last record.
-  const change = (user: object, key: string): object => {
-    if (key === "u9" && seen.has(key)) throw new Error("spoiled");
-    seen.add(key);
-    return { ...user, level: 1 };
-  };
-  const start = () => db.collection("users", { migrations: [{ name: "level", change }] });
+  const stop = new AbortController();
+  const start = () =>
+    db.collection("users", {
+      migrations: [{ name: "level", change: (user) => ({ ...user, level: 1 }) }],
+      signal: stop.signal,
+      onProgress: ({ task }) => void (task === "migration" && stop.abort()),
+    });
   const reports = async (): Promise<unknown[]> => {
     const server = createServer(createStatusHandler(db, { authorize: () => true }));
     await once(server.listen(0, "127.0.0.1"), "listening");
@@ -389,7 +388,7 @@ test("status and the status page report a migration that was abandoned, until a 
     return texts.map((text) => text.includes("migration level of the collection users is unfinished"));
   };
 
-  await expect(start()).rejects.toMatchObject({ code: "ERR_HOLDFAST_MIGRATION_STOPPED" });
+  await expect(start()).rejects.toMatchObject({ code: "ERR_HOLDFAST_CANCELLED" });
   await expect.poll(reports).toEqual([true, true]);
 
   await db.collection("users", { migrations: [{ name: "level", change: (user) => user }] });

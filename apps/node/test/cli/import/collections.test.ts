@@ -38,7 +38,7 @@ async function shopNamed(name: string): Promise<Shop> {
   const folder = join(place.directory, name);
   const db = await openHere(folder);
   await db.collection<Product>("products", { indexes: INDEXES });
-  const products = await db.collection<Product>("products");
+  const products = await db.collection<Product>("products", { anyShape: true });
   await products.put("lamp", { sku: "L", price: 7, at: new Date(5) });
   await products.put("rug", { sku: "R", price: 9 });
   const run = (line: string): Promise<Result> => {
@@ -80,7 +80,7 @@ test("export and import give the same records, indexes and finished migrations",
     { code: 0, stderr: "", stdout: expect.stringContaining("restored 2 indexes and 1 migration") },
     { code: 0, stderr: "" },
   ]);
-  const copy = await shop.db.collection<Product>("copy");
+  const copy = await shop.db.collection<Product>("copy", { anyShape: true });
   expect(await copy.indexes()).toEqual(await shop.products.indexes());
   expect(await shop.prices("copy")).toEqual([700, 900]);
   expect(await all(copy.scan())).toStrictEqual(await all(shop.products.scan()));
@@ -162,7 +162,7 @@ test("an empty collection keeps its indexes and migrations", LONG, async () => {
   expect(JSON.parse((await shop.load(stdout, "--collection copy --json")).stdout)).toMatchObject({
     records: 0,
   });
-  const copy = await shop.db.collection<Product>("copy");
+  const copy = await shop.db.collection<Product>("copy", { anyShape: true });
   await copy.put("new", { price: 100 });
   expect([await shop.prices("copy"), await copy.indexes()]).toEqual([[100], await shop.products.indexes()]);
 });
