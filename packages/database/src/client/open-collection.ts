@@ -47,7 +47,10 @@ export interface Client extends Pick<Boundary, "reporter"> {
   readonly line: CallLine;
 }
 
-export function openCollections(client: Client, openings: readonly Opening[]): Promise<object[]> {
+export function openCollections(
+  client: Client,
+  openings: readonly Opening[],
+): Promise<Record<string, unknown>> {
   const { bodies } = client.surroundings;
   return openAll({ owner: client, bodies, reach: (own, { create }) => reach(client, own, create) }, openings);
 }

@@ -21,6 +21,7 @@ import type { RecordedDataset } from "@holdfast/values";
 import type { DatasetOptions } from "@holdfast/volume-node";
 import { CallChecks, clientPorts, datasetOptionsOf, VolumeChecks } from "@holdfast/volume-node/light";
 import { outcomeOfCall } from "../calls/call-errors.ts";
+import type { Checking } from "../collection/options.ts";
 import type {
   CollectionDeclarations,
   CollectionOptions,
@@ -103,10 +104,12 @@ export class RemoteVolume extends DatasetsVolume {
     const Indexes extends IndexDeclarations<Value> = IndexDeclarations<Value>,
   >(name: string, options?: CollectionOptions<Value, Indexes>): Promise<RemoteCollection<Value, Indexes>>;
   async collection(name: string, options?: CollectionOptions): Promise<unknown> {
-    const { openCollections, openingOf } = await import("./open-collection.ts");
-    const client = (this.#client ??= clientOf(this, this.#connection, this.#checks));
-    const opening = settling(() => openCollections(client, [openingOf(name, options)]));
-    return (await outcomeOfCall("collection", opening))[0];
+    return (
+      await outcomeOfCall(
+        "collection",
+        this.#open(({ openingOf }) => [openingOf(name, options)]),
+      )
+    )[name];
   }
 
   /** Rehearses the release of several collections, and writes nothing. */
@@ -120,14 +123,10 @@ export class RemoteVolume extends DatasetsVolume {
     options?: CollectionsOptions & { readonly dryRun?: false | undefined },
   ): Promise<{ [Name in keyof All]: RemoteCollection<RecordOf<All[Name]>, IndexesOf<All[Name]>> }>;
   async collections(collections: object, options?: CollectionsOptions): Promise<unknown> {
-    const { openCollections, openingsOf } = await import("./open-collection.ts");
-    const client = (this.#client ??= clientOf(this, this.#connection, this.#checks));
-    const open = async (): Promise<object> => {
-      const openings = openingsOf(collections, options);
-      const results = await openCollections(client, openings);
-      return Object.fromEntries(openings.map(({ name }, at) => [name, results[at]]));
-    };
-    return await outcomeOfCall("collections", open());
+    return await outcomeOfCall(
+      "collections",
+      this.#open(({ openingsOf }) => openingsOf(collections, options)),
+    );
   }
 
   /** Runs a transaction, after the earlier writes to collections. `run` may be called several times. */
@@ -169,6 +168,12 @@ export class RemoteVolume extends DatasetsVolume {
     if (begun.length > 0)
       await endsWithin(Promise.all(begun), { clock: nodeClock, ms: this.#connectTimeoutMs, signal });
     await super.close(options);
+  }
+
+  async #open(checking: Checking): Promise<Record<string, unknown>> {
+    const code = await import("./open-collection.ts");
+    this.#client ??= clientOf(this, this.#connection, this.#checks);
+    return await code.openCollections(this.#client, checking(code));
   }
 
   /**

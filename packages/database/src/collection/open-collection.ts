@@ -23,7 +23,7 @@ interface Home {
 }
 
 /** The caller must run this within `scope.call`, so that `close` waits for it. */
-export function openCollections(home: Home, openings: readonly Opening[]): Promise<object[]> {
+export function openCollections(home: Home, openings: readonly Opening[]): Promise<Record<string, unknown>> {
   const { scope } = home;
   return openAll(
     { owner: scope, bodies: scope.shared.bodies, reach: (own, { create }) => reach(home, own, create) },

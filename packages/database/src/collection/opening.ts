@@ -33,8 +33,8 @@ interface Calls {
 
 const callsOfOwners: WeakMap<object, Map<string, Calls>> = new WeakMap();
 
-/** Resolves with the handle of each collection, or with its rehearsal in a dry run. */
-export function openAll(door: Door, openings: readonly Opening[]): Promise<object[]> {
+/** Resolves with the handle of each collection, or with its rehearsal in a dry run, by its name. */
+export function openAll(door: Door, openings: readonly Opening[]): Promise<Record<string, unknown>> {
   const byName = callsOfOwners.getOrInsertComputed(door.owner, () => new Map());
   const mayWrite = !isInMigration();
   // The earlier call may be waiting for the function that makes this one.
@@ -49,7 +49,7 @@ export function openAll(door: Door, openings: readonly Opening[]): Promise<objec
     const wanted = await Promise.all(openings.map(wantedOf));
     const results = await (openings[0]?.dryRun === true ? tryAll(door, wanted) : applyAll(door, wanted));
     for (const own of listing) byName.getOrInsert(own.name, {}).last = own;
-    return results;
+    return Object.fromEntries(openings.map(({ name }, at) => [name, results[at]]));
   });
   for (const { name } of listing) {
     const calls = byName.getOrInsert(name, {});

@@ -44,6 +44,9 @@ const OF_CALL: OptionChecks<CollectionsOptions> = { dryRun: checkBoolean, ...WOR
 const NO_SCHEMA =
   'has no "schema": pass it as validator, which checks records and converts nothing. Convert before each write, as in put(key, schema.parse(input)); take conversions that change their own result, such as a hash, out of the validator; and add a migration that sets the defaults which stored records lack';
 
+/** Gives the checked options of a call. It gets the checks as an argument, because they are loaded with the first collection. */
+export type Checking = (checks: { openingOf: typeof openingOf; openingsOf: typeof openingsOf }) => Opening[];
+
 /** For `collection`. */
 export function openingOf(name: string, options: object | undefined): Opening {
   return checked(name, options, { ...DECLARATION, ...OF_CALL }, "options");

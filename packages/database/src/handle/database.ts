@@ -27,6 +27,7 @@ import type {
   IndexesOf,
   RecordOf,
 } from "../collection/types.ts";
+import type { Checking } from "../collection/options.ts";
 import type { DatabaseLock, Lead } from "../locks/database-lock.ts";
 import { destroyWithLedger } from "../items/destroy-dataset.ts";
 import { flush } from "./flush.ts";
@@ -115,12 +116,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     const Indexes extends IndexDeclarations<Value> = IndexDeclarations<Value>,
   >(name: string, options?: CollectionOptions<Value, Indexes>): Promise<Collection<Value, Indexes>>;
   async collection(name: string, options?: CollectionOptions): Promise<unknown> {
-    this.#checkNamed("collection()", options, 'encoding: "structured"');
-    return await this.#scope.call(async () => {
-      const { openCollections, openingOf } = await import("../collection/open-collection.ts");
-      const home = { scope: this.#scope, durability: this.durability };
-      return (await openCollections(home, [openingOf(name, options)]))[0];
-    });
+    return (await this.#open("collection()", ({ openingOf }) => [openingOf(name, options)]))[name];
   }
 
   /** Rehearses the release of several collections, and writes nothing. */
@@ -138,13 +134,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     options?: CollectionsOptions & { readonly dryRun?: false | undefined },
   ): Promise<{ [Name in keyof All]: Collection<RecordOf<All[Name]>, IndexesOf<All[Name]>> }>;
   async collections(collections: object, options?: CollectionsOptions): Promise<unknown> {
-    return await this.#scope.call(async () => {
-      const { openCollections, openingsOf } = await import("../collection/open-collection.ts");
-      const openings = openingsOf(collections, options);
-      for (const own of openings) this.#checkNamed("collections()", own, 'encoding: "structured" for each');
-      const results = await openCollections({ scope: this.#scope, durability: this.durability }, openings);
-      return Object.fromEntries(openings.map(({ name }, at) => [name, results[at]]));
-    });
+    return await this.#open("collections()", ({ openingsOf }) => openingsOf(collections, options));
   }
 
   /** Opens a job queue, and creates it if it does not exist. */
@@ -342,6 +332,15 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   /** True if `open` was given a codec. Adapters cannot use it. @internal */
   get hasCodec(): boolean {
     return typeof this.#encoding === "object";
+  }
+
+  #open(call: string, checking: Checking): Promise<Record<string, unknown>> {
+    return this.#scope.call(async () => {
+      const code = await import("../collection/open-collection.ts");
+      const openings = checking(code);
+      for (const own of openings) this.#checkNamed(call, own, 'encoding: "structured"');
+      return await code.openCollections({ scope: this.#scope, durability: this.durability }, openings);
+    });
   }
 
   /** The codec of `open` may encrypt, so nothing stores values without it unless the program says so. */
