@@ -56,6 +56,7 @@ const FILE = new Uint8Array(3 << 20);
 const INDEXES = { rank: { fields: ["rank"], unique: true } } as const;
 const RECORDS = KEYS.map((key, rank) => ({ key, value: { rank, text: TEXT } }));
 const NEW_USER = { rank: -1, text: "" };
+const RANKS = { name: "ranks", change: (user: object) => ({ ...user, isRanked: true }) };
 const SESSION = { cookie: { originalMaxAge: null }, text: TEXT } as SessionData;
 /** Too long for the key of an item. */
 const LONG_KEY = "k".repeat(2000);
@@ -200,6 +201,13 @@ table("a database", {
     "collection as a dry run": async (db) =>
       (await db.collection("users", { indexes: { text: { fields: ["rank"] } }, dryRun: true }))
         .recordsCount === COUNT,
+    "collection of any shape": (db) => done(db.collection("users", { anyShape: true })),
+    "collection without options, after one with a migration": (db) =>
+      done(Promise.all([db.collection("users", { migrations: [RANKS] }), db.collection("users")])),
+    collections: (db) => done(db.collections({ new: { indexes: INDEXES }, users: { migrations: [RANKS] } })),
+    "collections as a dry run": async (db) =>
+      (await db.collections({ new: {}, users: { migrations: [RANKS] } }, { dryRun: true })).users
+        .changedCount === COUNT,
     queue: (db) => done(db.queue("new")),
     objects: (db) => done(db.objects("new")),
     datasets: async (db) => (await db.datasets()).includes("plain"),
@@ -508,6 +516,7 @@ test("a collection and a snapshot refuse later calls, also while another handle 
 
   const calls = [
     usersOf(db),
+    db.collections({ users: {}, new: {} }),
     users.rebuild(),
     users.dropIndex("rank"),
     users.check(),
@@ -530,15 +539,18 @@ test.each([1, 2])(
     const db = await openPatiently(folder);
     if (count === 2) await openHere(folder);
     const [impatience, closed] = [new AbortController(), Promise.withResolvers<void>()];
-    const passed = new Set<string>();
-    const slowly = async (user: User, key: string): Promise<User> => {
-      // The first call for a record is that of the rehearsal.
-      if (!passed.has(key)) return (passed.add(key), user);
-      impatience.abort();
-      await closed.promise;
+    const rehearsing = Promise.withResolvers<void>();
+    const slowly = async (user: User): Promise<User> => {
+      // The pass calls the function only for the record that has changed since the rehearsal.
+      if (user.text === TEXT) rehearsing.resolve();
+      else impatience.abort();
+      await (user.text === TEXT ? rewritten : closed.promise);
       return user;
     };
+    const users = await db.collection<User>("users");
     const migrated = db.collection("users", { migrations: [{ name: "slow", change: slowly }] });
+    const rewritten = rehearsing.promise.then(() => users.put(FIRST, NEW_USER));
+    await rewritten;
     const outcome = Promise.allSettled([migrated]);
 
     await expect(db.close({ signal: impatience.signal })).rejects.toMatchObject({

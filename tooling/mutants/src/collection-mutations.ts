@@ -51,8 +51,8 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
       },
       {
         file: `${SOURCES}/migrations.ts`,
-        text: "=> onProgress?.(",
-        replacement: "=> (run.isDone = true) && onProgress?.(",
+        text: "onProgress?.(",
+        replacement: "(run.isDone = true) && onProgress?.(",
       },
     ],
   },
@@ -163,53 +163,6 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
     ],
   },
   {
-    rule: "rehearsal-validates",
-    omission: "the rehearsal leaves out the validator",
-    edits: [
-      {
-        file: `${SOURCES}/rehearsal.ts`,
-        text: "migrated(stage, stored, due, packer)",
-        replacement:
-          "migrated(stage, stored, due, (key, value) => ({ value, bytes: encodeRecord(copyOf(value)) }))",
-        namesFrom: `${SOURCES}/packer.ts`,
-      },
-    ],
-  },
-  {
-    rule: "rehearsal-finds-duplicates",
-    omission: "the rehearsal accepts two equal unique values",
-    edits: [
-      {
-        file: `${SOURCES}/rehearsal.ts`,
-        text: "!taken.add(indexEntry.entry)",
-        replacement: "!taken.add(indexEntry.entry) && false",
-      },
-    ],
-  },
-  {
-    rule: "rehearsal-finds-passing-duplicates",
-    omission: "the rehearsal accepts a new unique value that a later record still has",
-    edits: [
-      { file: `${SOURCES}/rehearsal.ts`, text: "taken.mayHave(indexEntry.entry)", replacement: "false" },
-    ],
-  },
-  {
-    rule: "digest-sees-writes",
-    omission: "the pass is skipped although a record was written since the rehearsal",
-    edits: [{ file: `${SOURCES}/rehearsal.ts`, text: 'again.digest("hex") === seen', replacement: "true" }],
-  },
-  {
-    rule: "digest-sees-changes",
-    omission: "the pass is skipped although the rehearsal has changed a record",
-    edits: [
-      {
-        file: `${SOURCES}/rehearsal.ts`,
-        text: "outcome.isChanged ? undefined : digest &&",
-        replacement: "digest &&",
-      },
-    ],
-  },
-  {
     rule: "pass-skips-passed",
     omission: "a longer list repeats the unfinished migration on the records that have passed it",
     edits: [
@@ -233,8 +186,8 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: `${SOURCES}/migrations.ts`,
-        text: "Buffer.compare(record.bytes, bytes) === 0",
-        replacement: "false",
+        text: "return stored.bytes.length;",
+        replacement: "bytes = stored.bytes;",
       },
     ],
   },
@@ -335,6 +288,7 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
       { file: `${SOURCES}/sortable.ts`, text: "=== true ? NULL :", replacement: '=== true ? "~" :' },
       { file: `${SOURCES}/field-types.ts`, text: "type !== NULL &&", replacement: 'type !== "~" &&' },
       { file: `${SOURCES}/field-types.ts`, text: "held.delete(NULL)", replacement: 'held.delete("~")' },
+      { file: `${SOURCES}/release-types.ts`, text: "type !== NULL", replacement: 'type !== "~"' },
     ],
   },
   {

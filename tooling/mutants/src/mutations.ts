@@ -22,6 +22,7 @@ import { ORDER_MUTATIONS } from "./order-mutations.ts";
 import { OUTCOME_MUTATIONS } from "./outcome-mutations.ts";
 import { PATIENCE_MUTATIONS } from "./patience-mutations.ts";
 import { PRUNING_MUTATIONS } from "./pruning-mutations.ts";
+import { RELEASE_MUTATIONS } from "./release-mutations.ts";
 import { REMOTE_MUTATIONS } from "./remote-mutations.ts";
 import { SCAN_MUTATIONS } from "./scan-mutations.ts";
 import { SEGMENT_MUTATIONS } from "./segment-mutations.ts";
@@ -41,6 +42,7 @@ export const MUTATIONS: readonly Mutation[] = [
   ...NAMED_LOCK_MUTATIONS,
   ...SNAPSHOT_MUTATIONS,
   ...COLLECTION_MUTATIONS,
+  ...RELEASE_MUTATIONS,
   ...QUERY_MUTATIONS,
   ...DRAIN_MUTATIONS,
   ...ORDER_MUTATIONS,

@@ -1,3 +1,4 @@
+import { removeMemoryDevice } from "@holdfast/block-device";
 import * as holdfast from "holdfast";
 import { afterAll } from "vitest";
 import { type Argument, argument, optionsOf, type PublicCall, testRefusals } from "./wrong-arguments.ts";
@@ -5,8 +6,20 @@ import { type Argument, argument, optionsOf, type PublicCall, testRefusals } fro
 const db = await holdfast.open(":memory:");
 const users = await db.collection("users", { indexes: { name: { fields: ["name"] } } });
 const byName = users.by("name");
+const MEMORY = "memory:public-collections?size=64M";
+await holdfast.makeVolume(MEMORY);
+const volume = await holdfast.openVolume(MEMORY);
+const clientKey = holdfast.makeClientKey("app");
+const service = await volume.serveClients({
+  listen: "tls://127.0.0.1:0",
+  clients: [{ key: clientKey, write: ["*"] }],
+});
+const client = await holdfast.connect(service.address, { key: clientKey });
 
-afterAll(() => db.close());
+afterAll(async () => {
+  for (const each of [client, service, volume, db]) await each.close();
+  removeMemoryDevice("public-collections");
+});
 
 const key = argument("key", "key", "text");
 const name = argument("name", "name", "text");
@@ -38,8 +51,41 @@ function methodsOf(
   );
 }
 
+const declaration = [
+  argument("validator", undefined, "undefined"),
+  argument("migrations", [], "undefined"),
+  argument("indexes", {}, "undefined", "object"),
+  ...["anyShape", "create", "independent"].map(flag),
+];
+const ofCall = [argument("onProgress", undefined, "undefined", "function"), flag("dryRun"), signal];
+
+/** The calls that open collections. */
+function openingsOf(
+  title: string,
+  owner: holdfast.Database | holdfast.RemoteVolume,
+): Record<string, PublicCall> {
+  const [collection, collections] = ["collection", "collections"].map((method) =>
+    Reflect.get(owner, method).bind(owner),
+  );
+  return {
+    ...methodsOf(title, owner, {
+      collection: [name, options],
+      collections: [argument("collections", { users: {} }, "object"), options],
+    }),
+    ...optionsOf(`${title}.collection`, (given) => collection("users", given), [...declaration, ...ofCall]),
+    ...optionsOf(`${title}.collections`, (given) => collections({ users: {} }, given), ofCall),
+    ...optionsOf(`${title}.collections`, collections, [argument("users", {}, "undefined", "object")]),
+    ...optionsOf(
+      `a declaration for ${title}.collections`,
+      (given) => collections({ users: given }),
+      declaration,
+    ),
+  };
+}
+
 testRefusals({
-  ...methodsOf("Database", db, { collection: [name, options] }),
+  ...openingsOf("Database", db),
+  ...openingsOf("RemoteVolume", client),
   ...methodsOf("Collection", users, {
     by: [argument("index", "name", "text")],
     get: [key, options],
@@ -73,15 +119,6 @@ testRefusals({
     count: [options],
     deleteRange: [deletion],
   }),
-  ...optionsOf("Database.collection", (given) => db.collection("users", given), [
-    argument("validator", undefined, "undefined"),
-    argument("migrations", [], "undefined"),
-    argument("indexes", {}, "undefined", "object"),
-    argument("onProgress", undefined, "undefined", "function"),
-    flag("create"),
-    flag("dryRun"),
-    signal,
-  ]),
   ...optionsOf(
     "an index",
     (given) => db.collection("users", { indexes: { name: { fields: ["name"], ...given } } }),

@@ -53,7 +53,7 @@ const SUBSETS = Array.from({ length: 16 }, (_, subset) =>
 const SOUND = { records: LAST, entriesCount: 2 * RECORDS_COUNT, problemsCount: 0 };
 
 async function stateOf(db: Database, name: string): Promise<object> {
-  const users = await db.collection(name);
+  const users = await db.collection(name, { anyShape: true });
   const { entriesCount, problemsCount } = await users.check();
   return { name, records: await all(users.scan()), entriesCount, problemsCount };
 }
@@ -73,8 +73,8 @@ test("an installation that skips any releases ends with the same records", async
 interface Start {
   readonly name: string;
   readonly release: number;
-  /** The process kills itself within the migration of its release, at this key. */
-  readonly fatalKey?: string;
+  /** The process kills itself after the first step of its pass. */
+  readonly isFatal?: boolean;
 }
 
 const SOURCE = `
@@ -82,13 +82,10 @@ const SOURCE = `
   import * as zod from ${JSON.stringify(import.meta.resolve("zod"))};
   const db = await open(process.argv[1], JSON.parse(process.argv[2]));
   process.on("disconnect", () => process.exit());
-  process.on("message", async ({ name, release, fatalKey }) => {
+  process.on("message", async ({ name, release, isFatal }) => {
     const options = (${optionsOf.toString()})(zod, release);
-    const last = options.migrations.at(-1), { change } = last;
-    // The first call for a record is that of the rehearsal.
-    let callsCount = 0;
-    last.change = (user, key) => (key === fatalKey && ++callsCount > 1 ? process.kill(process.pid, "SIGKILL") : change(user, key));
-    await db.collection(name, options);
+    const onProgress = ({ task }) => isFatal && task === "migration" && process.kill(process.pid, "SIGKILL");
+    await db.collection(name, { ...options, onProgress });
     process.send("started");
   });`;
 
@@ -113,8 +110,8 @@ test(
     };
     const apps = [startApp(), startApp()];
     const killIn = async (name: string, release: number): Promise<void> => {
-      await expect(startApp().ask({ name, release, fatalKey: "150" })).rejects.toThrow("SIGKILL");
-      const records = await all((await db.collection(name)).scan());
+      await expect(startApp().ask({ name, release, isFatal: true })).rejects.toThrow("SIGKILL");
+      const records = await all((await db.collection(name, { anyShape: true })).scan());
       const shapes = records.map(({ value }) => JSON.stringify(value).replaceAll(/\d|high|low/g, ""));
       expect(new Set(shapes).size).toBeGreaterThan(1);
     };

@@ -4,8 +4,9 @@
  * The model has the points of each key. Each key has its own unique name, because writes to different keys have no order. The only duplicates
  * are therefore within one batch.
  */
+import type { CollectionRehearsal } from "@holdfast/collection";
 import * as fc from "fast-check";
-import type { Collection } from "../../src/index.ts";
+import type { Collection, CollectionDeclaration } from "../../src/index.ts";
 import { all } from "../stage.ts";
 import type { Call, Model } from "./call.ts";
 import type { Handles, Player } from "./world.ts";
@@ -256,24 +257,59 @@ function anyQuery(): fc.Arbitrary<Call> {
       ),
       transaction(name, from),
       dryRun(from),
+      dryRunOfSeveral(from),
+      toolCount(),
     ),
   );
 }
 
 /** It tries a further migration, which changes the players from these points on. It sees all earlier writes, and leaves no trace. */
 function dryRun(from: number): Call {
-  const change = (player: Player): Player => (player.points >= from ? { ...player, points: 100 } : player);
-  const migrations = [{ name: "points", retired: true } as const, { name: "bonus", change }];
   return call(
     "is awaited",
     `dryRun(from ${from})`,
-    (_players, options, { db }) => db.collection("players", { migrations, dryRun: true, ...options }),
-    (model) => ({
-      migrations: ["bonus"],
-      indexes: [],
-      recordsCount: model.size,
-      changedCount: ranked(model, from).length,
-    }),
+    (_players, options, { db }) => db.collection("players", { ...bonusFrom(from), dryRun: true, ...options }),
+    (model) => rehearsalOf(model, from),
+  );
+}
+
+function dryRunOfSeveral(from: number): Call {
+  return call(
+    "is awaited",
+    `collections(dryRun from ${from})`,
+    async (_players, options, { db }) =>
+      (await db.collections({ teams: {}, players: bonusFrom(from) }, { dryRun: true, ...options })).players,
+    (model) => rehearsalOf(model, from),
+  );
+}
+
+function bonusFrom(from: number): Pick<CollectionDeclaration, "migrations"> {
+  const change = (player: Player): Player => (player.points >= from ? { ...player, points: 100 } : player);
+  return {
+    migrations: [
+      { name: "points", retired: true },
+      { name: "bonus", change },
+    ],
+  };
+}
+
+function rehearsalOf(model: Model, from: number): CollectionRehearsal {
+  return {
+    migrations: ["bonus"],
+    indexes: [],
+    recordsCount: model.size,
+    changedCount: ranked(model, from).length,
+  };
+}
+
+/** The handle of a tool shares the order of the program's handle. */
+function toolCount(): Call {
+  return call(
+    "is awaited",
+    "collections(anyShape).count()",
+    async (_players, options, { db }) =>
+      await (await db.collections({ players: { anyShape: true } }, options)).players.count(options),
+    (model) => model.size,
   );
 }
 

@@ -3,23 +3,25 @@
  *
  * The length of a step of the pass depends on the clock. So after a stopped pass the oracle takes one fact from the
  * store, the key that the pass has reached. It predicts the records and the other positions from that.
+ *
+ * Handles, snapshots and stops concern the collection "things". A release may declare others in the same call.
  */
 import { join } from "node:path";
 import { isDeepStrictEqual, inspect } from "node:util";
-import type { CollectionStore } from "@holdfast/collection/internal";
-import { PRESENT_FORMAT } from "@holdfast/values";
+import type { Volume } from "@holdfast/volume-node";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder } from "@holdfast/workplace";
 import { timeOptions } from "@holdfast/workplace/times";
 import { onTestFinished } from "vitest";
-import { storeOver, subjectOf } from "../../../src/collection/called-store.ts";
-import type { Collection } from "../../../src/index.ts";
+import type { Database } from "../../../src/index.ts";
 import type { Subject } from "../../order/world.ts";
-import { all, openHere } from "../../stage.ts";
+import { openHere } from "../../stage.ts";
 import { actorHere, actorInProcess, type Remote } from "../remote-actors.ts";
 import { type App, appOf, type Outcome, type Start } from "./app.ts";
-import { END, Oracle } from "./oracle.ts";
+import { type Declared, Forecast } from "./forecast.ts";
+import { Oracle } from "./oracle.ts";
 import { changed, INDEXES, type Release, type Thing } from "./releases.ts";
+import { numberedKey, Tracked } from "./tracked.ts";
 
 export type Peer = Remote<App>;
 
@@ -37,13 +39,23 @@ export interface Manner extends Omit<Start, "id" | "release" | "pauses"> {
   readonly meanwhile?: (() => Promise<unknown>) | undefined;
 }
 
+/** A start whose rehearsals pass. */
+interface Play {
+  readonly release: Release;
+  readonly manner: Manner;
+  readonly forecast: Forecast;
+  readonly others: readonly Declared[];
+  /** Those of `others` that are migrated before "things". */
+  readonly earlier: readonly Declared[];
+}
+
 export const READS = ["get", "getWithin", "page", "scan", "query", "scanIndex"] as const;
 export const WRITES = ["put", "putWithin", "update", "delete"] as const;
 
 /** More than two steps of a pass, which take at most 16 and 24 records. */
 export const RECORDS_COUNT = 60;
 
-export const numberedKey = (at: number): string => `k${String(at).padStart(2, "0")}`;
+export const PARTS_COUNT = 6;
 
 export function peerInProcess(): Peer {
   const parts = `{ die, change: ${changed.toString()}, indexes: ${JSON.stringify(INDEXES)} }`;
@@ -58,7 +70,6 @@ export function peerHere(holdfast: Subject): Peer {
 }
 
 export class Life {
-  oracle: Oracle = new Oracle();
   running: Running[] = [];
   readonly snapshots: Map<string, Oracle> = new Map();
   /** The kinds of outcomes that have occurred. */
@@ -66,57 +77,99 @@ export class Life {
   readonly #log: string[] = [];
   readonly #peers: Peer[] = [];
   readonly #newPeer: () => Promise<Peer>;
-  readonly #bare: Collection<Thing>;
-  readonly #raw: CollectionStore;
+  /** For each peer, the release of its last start that has succeeded. */
+  readonly #listed: Map<Peer, Release> = new Map();
+  readonly #db: Database;
+  readonly #volume: Volume;
+  /** The collections that exist. */
+  readonly #tracked: Map<string, Tracked> = new Map();
   #count = 0;
 
-  private constructor(bare: Collection<Thing>, raw: CollectionStore, newPeer: () => Promise<Peer>) {
-    [this.#bare, this.#raw, this.#newPeer] = [bare, raw, newPeer];
+  private constructor(db: Database, volume: Volume, newPeer: () => Promise<Peer>) {
+    [this.#db, this.#volume, this.#newPeer] = [db, volume, newPeer];
   }
 
-  /** Two processes, and records whose serials are neighbours. */
+  /** Two processes, and two collections with records. */
   static async begin(makePeer: () => Peer): Promise<Life> {
     const folder = await newFolder();
-    const bare = await (await openHere(folder)).collection<Thing>("things");
+    const db = await openHere(folder);
     const volume = await openPatientVolume(join(folder, "volume.hf"));
     onTestFinished(() => volume.close());
-    const dataset = await volume.dataset("things");
-    const raw = storeOver(subjectOf("things", PRESENT_FORMAT), (run) => dataset.transaction(run));
-    const life = new Life(bare, raw, async () => {
+    const life = new Life(db, volume, async () => {
       const peer = makePeer();
       onTestFinished(async () => void (await peer.kill()));
       await peer.call("open", folder, timeOptions());
       return peer;
     });
+    for (const [name, count] of Object.entries({ things: RECORDS_COUNT, parts: PARTS_COUNT })) {
+      const tracked = await Tracked.open(db, volume, { name, create: true });
+      life.#tracked.set(name, tracked);
+      await tracked.fill(count);
+    }
     life.#peers.push(await life.#newPeer(), await life.#newPeer());
-    for (let at = 0; at < RECORDS_COUNT; at += 1)
-      life.oracle.records.set(numberedKey(at), { steps: [], knows: [], serial: at, group: at % 3 });
-    await bare.batch(life.oracle.pairs().map(([key, value]) => ({ key, value })));
     return life;
+  }
+
+  get oracle(): Oracle {
+    return this.#things.oracle;
+  }
+
+  get #things(): Tracked {
+    return this.#tracked.get("things") as Tracked;
+  }
+
+  oracleOf(name: string): Oracle {
+    return this.#tracked.get(name)?.oracle ?? new Oracle();
   }
 
   async start(release: Release, { peer: at = 0, meanwhile, ...manner }: Manner = {}): Promise<Running> {
     const [id, peer] = [(this.#count += 1), this.#peers[at] as Peer];
     const running: Running = { id, peer, release, watch: "open" };
     this.#log.push(`start ${JSON.stringify({ id, at, ...release, ...manner })}`);
-    const refusal = this.oracle.refusalOfStart(release);
+    const others = Object.entries(release.others ?? {}).map(([name, own]) => ({
+      name,
+      release: own,
+      oracle: this.oracleOf(name),
+    }));
+    const forecast = new Forecast(others, { name: "things", release, oracle: this.oracle });
+    const refusal = forecast.refusal(manner.dryRun);
     const call = (pauses: boolean) => peer.call("start", { id, release, pauses, ...manner });
     if (refusal !== undefined || manner.dryRun === true) {
-      await this.#changingNothing(() => call(false), refusal ?? { work: this.oracle.workOf(release) });
+      await this.#changingNothing(() => call(false), refusal ?? { work: forecast.work() });
+      if (refusal === undefined)
+        this.#same("the calls of the functions", await peer.call("calls"), forecast.calls());
       return running;
     }
-    let outcome = await this.#watchingWrites(release, () => call(meanwhile !== undefined), manner);
+    // A missing collection is created after the rehearsals, and has its turn after "things".
+    const earlier = others.filter(({ name }) => this.#tracked.has(name));
+    const play = { release, manner, forecast, others, earlier };
+    let [calls, disturbed]: [string[], Set<string>] = [[], new Set()];
+    let outcome = await this.#watchingWrites(() => call(meanwhile !== undefined), play);
     if (outcome.isPaused) {
+      calls = [...(await peer.call("calls"))];
       await meanwhile?.();
       this.#log.push(`resume ${id}`);
-      outcome = await this.#watchingWrites(release, () => peer.call("resume"), manner);
+      disturbed = forecast.disturbed();
+      outcome = await this.#watchingWrites(() => peer.call("resume"), play);
     }
-    if (outcome.code === undefined) this.running.push(running);
     if (outcome.code === "SIGKILL") {
       this.running = this.running.filter((each) => each.peer !== peer);
       this.#peers[at] = await this.#newPeer();
+      return running;
     }
+    const isCalm = (text: string): boolean => !disturbed.has(text.slice(0, text.lastIndexOf(" ")));
+    calls.push(...(await peer.call("calls")));
+    this.#same("the calls of the functions", calls.filter(isCalm), forecast.calls().filter(isCalm));
+    if (outcome.code !== undefined) return running;
+    this.running.push(running);
+    if (manner.isBare !== true) this.#listed.set(peer, release);
     return running;
+  }
+
+  /** A call without options has the list of the peer's last start that succeeded, or the empty one. */
+  startBare(at: number = 0): Promise<Running> {
+    const { list = [], validates } = this.#listed.get(this.#peers[at] as Peer) ?? {};
+    return this.start({ list, validates }, { peer: at, isBare: true });
   }
 
   async read({ id, peer, release }: Running, way: (typeof READS)[number], at: number = 0): Promise<void> {
@@ -176,15 +229,17 @@ export class Life {
     if (code !== undefined) running.watch = "ended";
   }
 
-  /** A tool writes a record that the validator refuses, after all others. */
-  spoil(): Promise<void> {
-    return this.#putBare([["z", { steps: [], knows: [], serial: this.#newSerial(), group: 0, isBad: true }]]);
+  /** A tool writes a record that the validator refuses, by default after all others. */
+  spoil(key: string = "z"): Promise<void> {
+    return this.#putByTool([
+      [key, { steps: [], knows: [], serial: this.#newSerial(), group: 0, isBad: true }],
+    ]);
   }
 
   /** A tool corrects what faulty functions have left. */
   mend(): Promise<void> {
     const flawed = this.oracle.pairs().filter(([, { isBad, serial }]) => isBad || !Number.isInteger(serial));
-    return this.#putBare(
+    return this.#putByTool(
       flawed.map(([key, { isBad: _bad, ...thing }]) => [key, { ...thing, serial: this.#newSerial() }]),
     );
   }
@@ -192,7 +247,7 @@ export class Life {
   async snapshot(): Promise<string> {
     const name = `s${(this.#count += 1)}`;
     this.#log.push(`snapshot ${name}`);
-    await this.#bare.snapshot(name);
+    await this.#things.tool.snapshot(name);
     this.snapshots.set(name, this.oracle.copy());
     return name;
   }
@@ -200,38 +255,34 @@ export class Life {
   /** Through a tool, or through a handle, which then runs its release again. */
   async rollback(name: string, by?: Running): Promise<void> {
     this.#log.push(`rollback ${name} ${by?.id}`);
-    this.oracle = (this.snapshots.get(name) as Oracle).copy();
+    this.#things.oracle = (this.snapshots.get(name) as Oracle).copy();
     for (const later of this.snapshots.keys())
       if (Number(later.slice(1)) > Number(name.slice(1))) {
         this.snapshots.delete(later);
-        await this.#bare.destroySnapshot(later);
+        await this.#things.tool.destroySnapshot(later);
       }
     for (const each of this.running) if (each.watch === "open") each.watch = "rolled back";
-    if (by === undefined) await this.#bare.rollback(name);
+    if (by === undefined) await this.#things.tool.rollback(name);
     else {
       const refusal = this.oracle.refusalOfStart(by.release);
       this.#same("a rollback", await by.peer.call("rollback", by.id, name), refusal ?? {});
-      if (refusal === undefined) this.#finish(by.release);
+      if (refusal === undefined) this.oracle.finish(by.release);
     }
-    await this.compare();
+    await this.compare(["things"]);
   }
 
-  async compare(): Promise<void> {
-    const pairs = (await all(this.#bare.scan())).map(({ key, value }) => [key, value] as const);
-    const twice = pairs.filter(([, { steps }]) => new Set(steps).size < steps.length);
-    this.#same("the records that have passed a migration twice", twice, []);
-    this.#same("the records", pairs, this.oracle.pairs());
-    this.#same("the migrations", [...(await this.#positions())], [...this.oracle.begun]);
-    this.#same(
-      "the indexes",
-      new Set((await this.#bare.indexes()).map(({ name }) => name)),
-      this.oracle.indexes,
-    );
-    this.#same("the problems of the indexes", (await this.#bare.check()).problems, []);
+  async compare(names: Iterable<string> = this.#tracked.keys()): Promise<void> {
+    for (const name of names)
+      for (const [what, found, expected] of await (this.#tracked.get(name) as Tracked).comparisons())
+        this.#same(name === "things" ? what : `in "${name}", ${what}`, found, expected);
   }
 
   async #changingNothing(call: () => Promise<Outcome>, expected: Outcome): Promise<void> {
-    const stored = () => this.#raw.transact((items) => all(items.scan({})));
+    const stored = async () => ({
+      datasets: await this.#db.datasets(),
+      note: await this.#db.get("note"),
+      items: await Array.fromAsync(this.#tracked.values(), (tracked) => tracked.items()),
+    });
     const before = await stored();
     this.#same("a start that writes nothing", await call(), expected);
     this.#same("the stored bytes", await stored(), before);
@@ -239,18 +290,19 @@ export class Life {
   }
 
   /** Runs a start whose rehearsal passes, or the rest of it. */
-  async #watchingWrites(release: Release, call: () => Promise<Outcome>, manner: Manner): Promise<Outcome> {
-    await using watcher = this.#bare.watch();
+  async #watchingWrites(call: () => Promise<Outcome>, play: Play): Promise<Outcome> {
+    await using watcher = this.#things.tool.watch();
     await watcher.ready;
     const outcome = await call().catch((error: unknown): Outcome => ({ code: codeOf(error) }));
     if (outcome.isPaused) return outcome;
-    const expected = await this.#follow(release, outcome, manner);
+    const expected = await this.#follow(play.release, outcome, play.manner);
+    await this.#followOthers(outcome, play);
     const [lastKey, written]: [string, string[]] = [await this.#mark(), []];
     for await (const { key } of watcher) {
       if (key === lastKey) break;
       if (!key.startsWith("~")) written.push(key);
     }
-    await this.compare();
+    await this.compare(["things", ...play.others.map(({ name }) => name)]);
     this.#same("the written records", written.sort(), expected);
     this.seen.add(outcome.code ?? "started");
     return outcome;
@@ -263,13 +315,14 @@ export class Life {
     const stop = stopsAt === undefined ? undefined : isKilled ? "SIGKILL" : "ERR_HOLDFAST_CANCELLED";
     if (late === undefined && (stop === undefined || outcome.code !== stop)) {
       this.#same("a start", outcome, {});
-      return this.#finish(release);
+      return this.oracle.finish(release);
     }
     if (late !== undefined && late.problems === undefined) {
       this.#same("a start that a later release has overtaken", outcome, late);
       return [];
     }
-    const reached = (await this.#positions()).get(this.oracle.pending(release).at(-1)?.name ?? "") ?? "";
+    const reached =
+      (await this.#things.positions()).get(this.oracle.pending(release).at(-1)?.name ?? "") ?? "";
     if (late !== undefined)
       this.#same("a pass that meets a spoiled record", outcome, {
         code: reached === "" ? late.code : "ERR_HOLDFAST_MIGRATION_STOPPED",
@@ -277,34 +330,28 @@ export class Life {
     return this.oracle.migrate(release, reached);
   }
 
-  #finish(release: Release): string[] {
-    const written = this.oracle.migrate(release, END);
-    for (const name of release.indexes ?? []) this.oracle.indexes.add(name);
-    return written;
-  }
-
-  /** The last key that each migration has passed, in their stored order. */
-  async #positions(): Promise<Map<string, string>> {
-    const items = await this.#raw.transact((own) => all(own.scan({ prefix: "m" })));
-    const positions = items.map(({ key, value }) => ({
-      name: key.slice(1),
-      ...JSON.parse(new TextDecoder().decode(value)),
-    }));
-    positions.sort((one, other) => one.order - other.order);
-    return new Map(positions.map(({ name, after, isDone }) => [name, isDone ? END : after.slice(1)]));
+  /** The others that stand before "things" are finished, however its pass has ended. All exist. */
+  async #followOthers(outcome: Outcome, { forecast, others, earlier }: Play): Promise<void> {
+    for (const other of others) {
+      const { name, oracle } = other;
+      if (outcome.code === undefined || earlier.includes(other)) forecast.finish(other);
+      if (this.#tracked.has(name)) continue;
+      const tracked = await Tracked.open(this.#db, this.#volume, { name, create: false });
+      this.#tracked.set(name, Object.assign(tracked, { oracle }));
+    }
   }
 
   /** Deletes a new record, so that a watcher knows when it has caught up. */
   async #mark(): Promise<string> {
     const key = `~${(this.#count += 1)}`;
-    await this.#bare.put(key, { steps: [], knows: [], serial: this.#newSerial(), group: 0 });
-    await this.#bare.delete(key);
+    await this.#things.tool.put(key, { steps: [], knows: [], serial: this.#newSerial(), group: 0 });
+    await this.#things.tool.delete(key);
     return key;
   }
 
-  async #putBare(pairs: readonly (readonly [string, Thing])[]): Promise<void> {
+  async #putByTool(pairs: readonly (readonly [string, Thing])[]): Promise<void> {
     this.#log.push(`a tool puts ${JSON.stringify(pairs)}`);
-    await this.#bare.batch(pairs.map(([key, value]) => ({ key, value })));
+    await this.#things.tool.batch(pairs.map(([key, value]) => ({ key, value })));
     for (const [key, thing] of pairs) this.oracle.records.set(key, thing);
   }
 

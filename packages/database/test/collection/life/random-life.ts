@@ -1,8 +1,9 @@
 /* Chooses the events of a life. */
 import { Choices } from "../model/choices.ts";
-import { type Life, type Manner, numberedKey, READS, RECORDS_COUNT, WRITES } from "./life.ts";
-import { END } from "./oracle.ts";
+import { type Life, type Manner, PARTS_COUNT, READS, RECORDS_COUNT, WRITES } from "./life.ts";
+import { END, type Oracle } from "./oracle.ts";
 import { type Entry, FAULTS, type Release } from "./releases.ts";
+import { numberedKey } from "./tracked.ts";
 
 export interface Program {
   readonly seed: number;
@@ -17,10 +18,10 @@ export async function liveRandomly(
   const choices = new Choices(seed);
   const tried: Release[] = [];
   for (let count = 0; count < startsCount; count += 1) {
-    const release =
-      tried.length > 0 && choices.below(8) === 0 ? choices.one(tried) : releaseOf(life, choices);
+    const release = tried.length > 0 && choices.below(8) === 0 ? choices.one(tried) : callOf(life, choices);
     tried.push(release);
     await life.start(release, { peer: choices.below(2), ...mannerOf(life, choices, { release, hasKills }) });
+    if (choices.below(5) === 0) await life.startBare(choices.below(2));
     await useHandles(life, choices);
     if (choices.below(3) === 0) await life.mend();
     if (choices.below(4) === 0) await life.snapshot();
@@ -66,11 +67,23 @@ function mannerOf(
   return { meanwhile };
 }
 
+/** Some calls declare several collections, and some functions of "things" use the database. */
+function callOf(life: Life, choices: Choices): Release {
+  const { list, ...rest } = releaseOf(life.oracle, choices, RECORDS_COUNT);
+  const alsoOf = (): Entry["also"] =>
+    choices.below(25) === 0 ? "writes" : choices.one([undefined, undefined, "reads"] as const);
+  const release = { ...rest, list: list.map((entry) => ({ ...entry, also: alsoOf() })) };
+  if (choices.below(3) > 0) return release;
+  const names = choices.one([["parts"], ["parts"], ["parts", "extras"]]);
+  const others = names.map((name) => [name, releaseOf(life.oracleOf(name), choices, PARTS_COUNT)]);
+  return { ...release, others: Object.fromEntries(others) };
+}
+
 /** Mostly the next release. A name follows from its place, so a later release runs what an earlier one has announced. */
-function releaseOf({ oracle }: Life, choices: Choices): Release {
-  const list = [...oracle.begun.keys()].map((name) => entryOf(name, choices));
+function releaseOf(oracle: Oracle, choices: Choices, recordsCount: number): Release {
+  const list = [...oracle.begun.keys()].map((name) => entryOf(name, choices, recordsCount));
   for (let count = choices.one([0, 1, 1, 1, 2]); count > 0; count -= 1)
-    list.push(entryOf(`m${list.length}`, choices));
+    list.push(entryOf(`m${list.length}`, choices, recordsCount));
   const finishedCount = [...oracle.begun.values()].filter((position) => position === END).length;
   const retiredCount = choices.one([0, 0, 0, finishedCount, choices.below(list.length + 1)]);
   list.splice(
@@ -80,8 +93,8 @@ function releaseOf({ oracle }: Life, choices: Choices): Release {
   );
   const at = choices.below(list.length + 1);
   const blunders = [
-    () => list.splice(at, 1, entryOf("renumbered", choices)),
-    () => list.splice(at, 0, entryOf("late", choices)),
+    () => list.splice(at, 1, entryOf("renumbered", choices, recordsCount)),
+    () => list.splice(at, 0, entryOf("late", choices, recordsCount)),
     () => list.push(...list.splice(at, 1)),
     () => list.splice(at),
     () => list.push(...list.splice(at).map(({ name }) => ({ name, state: "upcoming" as const }))),
@@ -96,8 +109,8 @@ function releaseOf({ oracle }: Life, choices: Choices): Release {
   };
 }
 
-function entryOf(name: string, choices: Choices): Entry {
-  const keys = [0, 1].map(() => numberedKey(choices.below(RECORDS_COUNT)));
+function entryOf(name: string, choices: Choices, recordsCount: number): Entry {
+  const keys = [0, 1].map(() => numberedKey(choices.below(recordsCount)));
   return {
     name,
     // Only handles write records of group 3.

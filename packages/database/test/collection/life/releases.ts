@@ -21,13 +21,20 @@ export interface Entry {
   readonly shift?: number | undefined;
   /** What it does wrong, and with which records. */
   readonly fault?: { readonly type: (typeof FAULTS)[number]; readonly keys: readonly string[] } | undefined;
+  /** For each record, it writes an item or reads the collection "parts". It ignores a refusal. */
+  readonly also?: "writes" | "reads" | undefined;
 }
 
 export interface Release {
   readonly list: readonly Entry[];
   readonly indexes?: readonly IndexName[] | undefined;
   readonly validates?: boolean | undefined;
+  /** The collections that the same call declares before "things". */
+  readonly others?: { readonly [Name in OtherName]?: Release } | undefined;
 }
+
+/** "parts" has a few records. "extras" has none, and is missing until a release creates it. */
+export type OtherName = "parts" | "extras";
 
 export type IndexName = keyof typeof INDEXES;
 

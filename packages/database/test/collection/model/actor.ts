@@ -56,7 +56,7 @@ export function actorOf({ open }: Subject, die: () => void) {
   return {
     async open(folder: string, volume: object | undefined) {
       db = await open(folder, { volume });
-      users = await db.collection<User>("users");
+      users = await db.collection<User>("users", { anyShape: true });
     },
     close: async () => await db?.close(),
     backup: async (file: string) => void (await db?.backup(file)),
