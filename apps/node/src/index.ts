@@ -238,6 +238,7 @@ export {
   Volume,
   volumeOrigin,
   type VolumeBackupOptions,
+  type WorkStatus,
 } from "@holdfast/volume-node";
 export type {
   DamageStatus,

@@ -1,4 +1,5 @@
 /* What a visitor of the status handler reads without credentials, and with them. */
+import { AsyncResource } from "node:async_hooks";
 import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { createServer, type RequestListener } from "node:http";
@@ -49,11 +50,11 @@ async function markedDatabase(): ReturnType<typeof openHere> {
   await users.batch(
     Array.from({ length: 40 }, (_, at) => ({ key: `marked-${at}`, value: { name: "marked-value" } })),
   );
-  const seen = new Set<string>();
-  // The rehearsal passes, and the pass fails at the last record.
-  const change = (user: object, key: string): object => {
-    if (key === "marked-9" && seen.has(key)) throw new Error("marked-failure");
-    seen.add(key);
+  const spoil = AsyncResource.bind(() => users.put("marked-8", { isSpoiled: true }));
+  // The rehearsal passes, and the pass fails at a record that has changed since.
+  const change = async (user: object, key: string): Promise<object> => {
+    if ("isSpoiled" in user) throw new Error("marked-failure");
+    if (key === "marked-9") await spoil();
     return { ...user, level: 1 };
   };
   const migrations = [{ name: "marked-migration", change }];

@@ -20,10 +20,14 @@ export interface ListingPage {
   /** The enclosing listings, outermost first. */
   readonly parents: readonly Link[];
   readonly rows: readonly Row[];
+  readonly previousHref?: string | undefined;
   readonly nextHref?: string | undefined;
   /** True if a cache had to list without its origin. */
   readonly isPartial?: boolean | undefined;
 }
+
+/** A character that has no shape or looks like a space, and a space that does not stand alone between other characters. */
+const UNSEEN = /((?! )[\p{Cc}\p{Cf}\p{Cs}\p{Z}\p{Default_Ignorable_Code_Point}\u2800]|(?<=^| ) | $)/u;
 
 const STYLE = `
 :root { color-scheme: light dark; font: 1rem/1.5 system-ui, sans-serif }
@@ -45,7 +49,14 @@ export const PAGE_HEADERS: Readonly<Record<string, string>> = {
 };
 
 /** The HTML of a page. Its empty icon keeps browsers from asking an origin for one. */
-export function renderListing({ title, parents, rows, nextHref, isPartial }: ListingPage): string {
+export function renderListing({
+  title,
+  parents,
+  rows,
+  previousHref,
+  nextHref,
+  isPartial,
+}: ListingPage): string {
   return `<!doctype html>
 <html lang="en">
 <head>
@@ -58,9 +69,10 @@ export function renderListing({ title, parents, rows, nextHref, isPartial }: Lis
 <body>
 ${parents.length === 0 ? "" : `<nav aria-label="Breadcrumb">${parents.map(anchor).join(" / ")}</nav>`}
 <main>
-<h1 id="title">${escaped(title)}</h1>
+<h1 id="title">${markedName(title)}</h1>
 ${isPartial === true ? "<p>The origin is down. This page lists only what the cache holds.</p>" : ""}
 ${rows.length === 0 ? "<p>Nothing is stored here.</p>" : table(rows)}
+${previousHref === undefined ? "" : `<p><a rel="prev" href="${escaped(previousHref)}">Previous page</a></p>`}
 ${nextHref === undefined ? "" : `<p><a rel="next" href="${escaped(nextHref)}">Next page</a></p>`}
 </main>
 </body>
@@ -91,7 +103,19 @@ function cells({ object }: Row): string {
 }
 
 function anchor({ text, href }: Link): string {
-  return href === undefined ? escaped(text) : `<a dir="auto" href="${escaped(href)}">${escaped(text)}</a>`;
+  return href === undefined
+    ? markedName(text)
+    : `<a dir="auto" href="${escaped(href)}">${markedName(text)}</a>`;
+}
+
+/** The HTML of a key or a name. A character that a person could overlook becomes an escape, whose mark tells it from text that looks like one. */
+export function markedName(name: string): string {
+  return name
+    .split(UNSEEN)
+    .map((part, at) =>
+      at % 2 === 0 ? escaped(part) : `<mark>\\u{${part.codePointAt(0)?.toString(16)}}</mark>`,
+    )
+    .join("");
 }
 
 /** Text for an element or a quoted attribute. */

@@ -3,6 +3,7 @@ import type { FolderEntry, ObjectStore, ObjectStoreInfo } from "@holdfast/object
 import { prefersJson } from "./content-type.ts";
 import type { HttpExchange } from "./exchange.ts";
 import { type Link, type ListingPage, PAGE_HEADERS, renderListing, type Row } from "./listing-page.ts";
+import { linkTo, type PagePlace, placeAfter, placeBefore } from "./page-trail.ts";
 import { HttpRefusal } from "./refusal.ts";
 import { nameOf, pathOf } from "./request-target.ts";
 
@@ -56,9 +57,9 @@ export async function sendFolder(exchange: HttpExchange, place: Place): Promise<
     throw new HttpRefusal(404, "there is no such object or folder");
   const entries = found.slice(0, limit);
   const last = found.length > limit ? entries.at(-1) : undefined;
-  const next =
-    last &&
-    `?${new URLSearchParams({ list: "", ...Object.fromEntries(query), after: last.name }).toString()}`;
+  const linkOf = ({ cursor, back }: PagePlace): string =>
+    linkTo({ list: "", ...Object.fromEntries(query), after: cursor, back });
+  const next = last && linkOf({ cursor: last.name });
   if (wantsJson(exchange, query))
     return sendJson(exchange, { store: store.name, prefix, entries, next, isPartial });
   const top = "../".repeat(path.split("/").length - 1) || "./";
@@ -75,11 +76,14 @@ export async function sendFolder(exchange: HttpExchange, place: Place): Promise<
     href: folderHref([...folders.slice(0, depth), ""].join("/")),
   }));
   if (!place.isAtRoot) parents.unshift({ text: "Stores", href: `${top}../` });
+  const here = { cursor: after, back: query.get("back") ?? undefined };
+  const before = placeBefore(here);
   sendPage(exchange, {
     title: `${store.name}/${prefix}`,
     parents,
     rows: entries.map(rowOf),
-    nextHref: next,
+    previousHref: before && linkOf(before),
+    nextHref: last && linkOf(placeAfter(here, last.name)),
     isPartial,
   });
 }

@@ -10,6 +10,7 @@ export type { ProcessDurability } from "./monitoring/durability.ts";
 export type { DatabaseStatus, ProcessStatus } from "./monitoring/health.ts";
 export type { Overview } from "./monitoring/overview.ts";
 export type { QueueStatus } from "./monitoring/queues.ts";
+export type { WorkStatus } from "./monitoring/work-words.ts";
 export { openVolume, type OpenVolumeOptions } from "./open-volume.ts";
 export { httpOrigin } from "./origins/http-origin.ts";
 export { openOrigin } from "./origins/open-origin.ts";

@@ -65,7 +65,8 @@ export {
 } from "./monitoring/figures.ts";
 export { fullnessWarnings } from "./monitoring/fullness.ts";
 export { healthOf, unknownHealth } from "./monitoring/health.ts";
-export { readContents } from "./monitoring/migrations.ts";
+export { readContents, readWork } from "./monitoring/work.ts";
+export { isProblem, workText } from "./monitoring/work-words.ts";
 export {
   type CacheOverview,
   type LockParty,

@@ -1,15 +1,24 @@
 /* The pages tell a person what has happened. */
+import { execFile } from "node:child_process";
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { mkdtemp, rm } from "node:fs/promises";
-import { createServer } from "node:http";
+import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { promisify } from "node:util";
 import { type Child, start, Transcript } from "@holdfast/processes";
 // Without patient times: this package has no workplace, so the processes get `VOLUME`.
-import { createStatusHandler, type Database, open, type OpenOptions } from "holdfast";
+import {
+  createObjectHandler,
+  createStatusHandler,
+  type Database,
+  open,
+  type OpenOptions,
+  openVolume,
+} from "holdfast";
 import type { Page } from "playwright-core";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { CHROMIUM, findingsOf, launchBrowser } from "../src/browser.ts";
@@ -58,11 +67,46 @@ async function program(folder: string, name: string, body: string): Promise<Chil
   return (await started("--input-type=module", "--eval", source, folder)).child;
 }
 
-async function addressOf(db: Database): Promise<string> {
-  const server = createServer(createStatusHandler(db, { token: TOKEN, showJobData: true }));
+async function served(handler: RequestListener): Promise<string> {
+  const server = createServer(handler);
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());
-  return `http://127.0.0.1:${(server.address() as AddressInfo).port}/${TOKEN}/`;
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
+}
+
+async function addressOf(db: Database): Promise<string> {
+  return `${await served(createStatusHandler(db, { token: TOKEN, showJobData: true }))}${TOKEN}/`;
+}
+
+async function browseAt(folder: string): Promise<string> {
+  return JSON.parse((await started(COMMAND, "browse", folder, "--json", "--wait", "600")).line).url;
+}
+
+/** A program whose release is slow enough to watch: it cancels the release after one step, and starts it again a second later. */
+function slowRelease(folder: string, options: string): Promise<Child> {
+  const body = `for (;;) {
+      const stop = new AbortController();
+      const onProgress = ({ task }) => task === "rehearsal" || stop.abort();
+      await db.collection("users", { ...${options}, onProgress, signal: stop.signal }).catch((error) => {
+        if (!stop.signal.aborted) throw error;
+      });
+      console.log("stepped");
+      await new Promise((resolve) => setTimeout(resolve, 1000));
+    }`;
+  return program(folder, "release", body);
+}
+
+/** A database whose collection "users" has this many records. */
+async function withUsers(folder: string, count: number): Promise<Database> {
+  const db = await opened(folder);
+  const users = await db.collection("users");
+  await users.batch(
+    Array.from({ length: count }, (_, at) => ({
+      key: `u${1000 + at}`,
+      value: { mail: `${at}@example.org`, phones: new Map([["home", { number: `+47 ${at}` }]]) },
+    })),
+  );
+  return db;
 }
 
 /** A database whose queue "mail" has a failed job for each entry. */
@@ -214,5 +258,131 @@ describe.skipIf(!existsSync(CHROMIUM))("the pages tell the truth (needs Chromium
       expect(await textsOf("[open]")()).toEqual([expect.stringContaining("c has bounced")]);
       expect(await textsOf("li:has(:focus) h3")()).toEqual(["c"]);
     }
+  });
+
+  const click = (name: string, role: "link" | "button" = "link"): Promise<unknown> =>
+    Promise.all([page.waitForEvent("load"), page.getByRole(role, { name, exact: true }).click()]);
+  const loaded = (url: string) => async (): Promise<string> =>
+    `${(await page.goto(url))?.status()} ${await textOf("body")()}`;
+
+  test("a running migration has its name and its progress on both pages, and in the command", async () => {
+    const folder = await newFolder();
+    const db = await withUsers(folder, 5000);
+    await slowRelease(
+      folder,
+      `{ migrations: [{ name: "rename", change: ({ mail }) => ({ email: mail }) }] }`,
+    );
+    const running = /The migration rename of the collection users is running.* [\d,]+ of about 5,000 records/;
+
+    for (const url of [await browseAt(folder), await addressOf(db)]) {
+      await expect.poll(loaded(url), PATIENT).toMatch(running);
+      expect(await findingsOf(page)).toEqual([]);
+    }
+    const status = async (): Promise<string> =>
+      (await promisify(execFile)(process.execPath, [COMMAND, "status", folder])).stdout;
+    await expect.poll(status, PATIENT).toMatch(running);
+  });
+
+  test("the tab of an index shows its build, and the remedy once its process was killed", async () => {
+    const folder = await newFolder();
+    const db = await withUsers(folder, 5000);
+    const [tab, status] = [`${await browseAt(folder)}?index=byMail`, await addressOf(db)];
+    const indexes = { byMail: { fields: ["mail"] } };
+    const release = await slowRelease(folder, JSON.stringify({ indexes }));
+    await expect
+      .poll(loaded(tab), PATIENT)
+      .toMatch(/^200 .*index byMail of the collection users is running.* of about 5,000 .*byMail building/s);
+
+    await release.stop("SIGKILL");
+
+    const stopped = /no process runs it.*start a release that declares it/;
+    await expect.poll(loaded(status), PATIENT).toContain("Not healthy");
+    await expect.poll(textOf("#work"), PATIENT).toMatch(stopped);
+    await expect.poll(loaded(tab), PATIENT).toMatch(/^200 .*byMail stopped/s);
+    expect(await textOf("#work")()).toMatch(stopped);
+    await db.collection("users", { indexes });
+    expect(await loaded(tab)()).toMatch(/^200 .*0@example\.org/s);
+    expect(await textsOf("#work")()).toEqual([]);
+  });
+
+  test("a search says that no record has a misspelt field, and follows the key of a map", async () => {
+    const folder = await newFolder();
+    await withUsers(folder, 10);
+    await page.goto(await browseAt(folder));
+    await page.getByLabel("Contains the text").fill("47 3");
+
+    await page.getByLabel("In the field").fill("phnoes");
+    await click("Search", "button");
+    expect(await textOf(".reading")()).toMatch(/^No record has the field "phnoes"/);
+    await page.getByLabel("In the field").fill("phones.home.number");
+    await click("Search", "button");
+    expect(await textsOf("tbody a")()).toEqual(["u1003"]);
+  });
+
+  async function expectWayBack(url: string): Promise<void> {
+    const listed = textsOf("tbody a, #rows a, #waiting h3");
+    const follow = async (rel: string): Promise<void> => {
+      const link = page.locator(`[rel=${rel}]`);
+      expect([page.url(), rel, await link.count()]).toEqual([page.url(), rel, 1]);
+      await Promise.all([page.waitForEvent("load"), link.click()]);
+    };
+    await page.goto(url);
+    const seen: string[][] = [];
+    for (; seen.length < 3; await follow("next")) seen.push(await listed());
+    expect(new Set([...seen.flat(), ...(await listed())]).size).toBeGreaterThan(75);
+    for (const before of seen.toReversed()) {
+      await follow("prev");
+      expect(await listed()).toEqual(before);
+    }
+    expect(await page.locator("[rel=prev]").count()).toBe(0);
+  }
+
+  test("records, matches and items lead back from their fourth page to the third, and on to the first", async () => {
+    const folder = await newFolder();
+    const db = await withUsers(folder, 110);
+    await db.batch(Array.from({ length: 80 }, (_, at) => ({ key: `k ${at}`, value: at })));
+    const browse = await browseAt(folder);
+
+    for (const list of ["dataset=users", "dataset=users&text=example&reverse=on", "dataset=main"])
+      await expectWayBack(`${browse}?${list}`);
+  });
+
+  test("objects and jobs lead back from their fourth page to the third, and on to the first", async () => {
+    const folder = await newFolder();
+    const db = await opened(folder);
+    const [files, mail] = [await db.objects("files"), await db.queue("mail")];
+    const keys = Array.from({ length: 160 }, (_, at) => `k ${at}`);
+    await Promise.all(keys.flatMap((key) => [files.put(key, key), mail.add(key, { id: key })]));
+    await using volume = await openVolume(join(folder, "volume.hf"), VOLUME);
+
+    await expectWayBack(
+      `${await served(createObjectHandler(volume, { root: "files", list: true }))}?list&limit=20`,
+    );
+    await expectWayBack(`${await browseAt(folder)}?store=files`);
+    await expectWayBack(`${await addressOf(db)}?queue=mail&state=waiting`);
+  });
+
+  test("spaces and invisible characters in keys and names have marks, and such a store can be searched", async () => {
+    const folder = await newFolder();
+    const db = await opened(folder);
+    const [users, mail] = [await db.collection("users"), await db.queue("mail")];
+    const files = await db.objects("fi\u200Bles\\u{41} ");
+    const keys = [" ", " a", "a ", "b  c", "\u00A0", "\u3164"];
+    for (const key of keys)
+      await Promise.all([db.put(key, 1), users.put(key, {}), files.put(key, "x"), mail.add(1, { id: key })]);
+    const marked = String.raw`\u{20}|\u{20}a|a\u{20}|b \u{20}c|\u{a0}|\u{3164}`.split("|");
+    const browse = await browseAt(folder);
+
+    for (const list of ["dataset=main", "dataset=users", "queue=mail&state=waiting"]) {
+      await page.goto(`${browse}?${list}`);
+      expect(await textsOf("tbody a, #rows a, #waiting h3")()).toEqual(marked);
+      await click(String.raw`\u{20}`);
+      expect(await textsOf("h3 mark")()).toEqual([String.raw`\u{20}`]);
+    }
+    await click(String.raw`fi\u{200b}les\u{41}\u{20}`);
+    await page.getByLabel("Name begins with").fill(String.raw`\u{20}`);
+    await click("Search", "button");
+    expect(await textsOf("#rows a")()).toEqual(marked.slice(0, 2));
+    expect(await findingsOf(page)).toEqual([]);
   });
 });

@@ -337,6 +337,64 @@ test("a search for a text needs no index, pauses, says how far it has come, and 
     expect((await pagesOf(`${url}?${search}`)).flat()).toEqual(found);
 });
 
+test("a search in a field follows maps, sets and arrays, and says what it has not looked at", async () => {
+  const folder = await newFolder();
+  const shop = await (await openHere(folder)).collection("shop");
+  await shop.put("a", {
+    prices: new Map<unknown, unknown>([
+      ["eur", { note: "needle" }],
+      ["ada@example.org", "needle"],
+      [7, ["hay", "needle"]],
+    ]),
+    tags: new Set([{ name: "needle" }]),
+    "dotted.name": { inner: "needle" },
+    pattern: /needle/,
+    files: [Buffer.from("needle"), new ArrayBuffer(1)],
+  });
+  await shop.put("b", { prices: new Map([["usd", { note: "hay" }]]) });
+  const url = await browse(folder);
+
+  for (const [path, keys, words] of [
+    ["prices.eur.note", ["a"], "1 match in 2 records, and is complete"],
+    ["prices.note", ["a"], "prices.note: needle"],
+    ["prices", ["a"], "prices.eur.note: needle"],
+    ["prices.ada@example.org", ["a"], "1 match"],
+    ["prices.7.1", ["a"], "1 match"],
+    ["prices.7.0", [], "0 matches in 2 records, and is complete"],
+    ["prices.usd.note", [], "0 matches in 2 records, and is complete"],
+    ["tags.name", ["a"], "1 match"],
+    ["dotted.name.inner", ["a"], "1 match"],
+    ["pattern", ["a"], "/needle/"],
+    ["files", [], "0 matches in 2 records. It has not looked into the bytes of 1 record."],
+    ["prices.yen", [], 'No record has the field "prices.yen", in 2 records'],
+    ["constructor", [], "No record has the field"],
+  ] as const) {
+    const page = await load(`${url}?text=needle&path=${path}`);
+    expect([path, page.keys, page.words]).toEqual([path, keys, expect.stringContaining(words)]);
+  }
+  expect((await load(`${url}?text=usd`)).keys).toEqual(["b"]);
+  expect((await load(`${url}?path=prices`)).words).toContain("no effect without a text");
+});
+
+test("the way back through long keys keeps its addresses short, and then leads to the first page", async () => {
+  const folder = await newFolder();
+  const db = await openHere(folder);
+  await db.batch(
+    Array.from({ length: 130 }, (_, at) => ({ key: `${100 + at}`.padEnd(900, "k"), value: at })),
+  );
+  const url = await browse(folder);
+  const pages = await allPages(url);
+  const before = (page: Page | undefined): string | undefined =>
+    /rel="prev" href="([^"]*)"/.exec(page?.html ?? "")?.[1];
+
+  const fifth = await load(url + wordsOf(before(pages[5])));
+  const fourth = await load(url + wordsOf(before(fifth)));
+
+  expect([pages.length, fifth.keys, fourth.keys]).toEqual([6, pages[4]?.keys, pages[3]?.keys]);
+  expect(before(fourth)).toBeUndefined();
+  expect(fourth.words).toContain("First page");
+});
+
 test("each row of a search for a text shows its match, also one that no cell has room for", async () => {
   const folder = await newFolder();
   const db = await openHere(folder);

@@ -37,6 +37,7 @@ export function openOverview(overview: Overview): Overview {
     history,
     holdings: holdings && openHoldings(holdings),
     queues,
+    work: overview.work?.map((work) => ({ ...work, names: [] })),
   };
 }
 

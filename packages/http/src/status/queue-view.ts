@@ -18,17 +18,17 @@ import {
 } from "@holdfast/job-queue/internal";
 import type { QueueStatus } from "@holdfast/volume-node";
 import { abandonedJobs, type QueueSource, readQueue } from "@holdfast/volume-node/light";
+import type { PagePlace } from "../page-trail.ts";
 import { HttpRefusal } from "../refusal.ts";
 
 /** What a request for a queue's status page asks for, and what it is allowed to see. */
-export interface QueueQuery {
+export interface QueueQuery extends PagePlace {
   readonly name: string;
   /**
    * The state whose jobs are to be listed. Undefined for the overview, which has the first jobs of each state and the
    * schedules.
    */
   readonly state: JobState | undefined;
-  readonly cursor: string | undefined;
   /** The id of the one job to show, with its long values. */
   readonly job: string | undefined;
   /** Everybody may see counts. "jobs" adds ids, errors, progress and schedules, and "data" adds data, results and stacks. */
@@ -77,6 +77,7 @@ export function queueQueryOf(query: URLSearchParams): Omit<QueueQuery, "shows"> 
     name: query.get("queue") ?? "",
     state,
     cursor: query.get("cursor") ?? undefined,
+    back: query.get("back") ?? undefined,
     job: query.get("job") ?? undefined,
   };
 }

@@ -8,9 +8,11 @@ import {
 } from "@holdfast/volume/internal";
 import { locationOf } from "../files/volume-in-folder.ts";
 import { durabilityOf, type ProcessDurability } from "./durability.ts";
-import type { QueuesStatus, QueueStatus } from "./queues.ts";
+import type { QueueStatus } from "./queues.ts";
 import { textOf } from "./warning.ts";
 import { problemsOf } from "./warnings.ts";
+import type { Contents } from "./work.ts";
+import type { WorkStatus } from "./work-words.ts";
 
 /** The state of a database. It is plain JSON; times are milliseconds since 1970. */
 export interface DatabaseStatus {
@@ -38,6 +40,8 @@ export interface DatabaseStatus {
   readonly recentErrors: readonly RecentError[];
   /** The job queues, sorted by their number of failed jobs, highest first. Absent if there are none. */
   readonly queues?: readonly QueueStatus[];
+  /** Up to 100 unfinished migrations and builds of indexes. Absent if there are none. */
+  readonly work?: readonly WorkStatus[];
 }
 
 /** A process that has a database open. */
@@ -51,9 +55,13 @@ export interface ProcessStatus extends ProcessDurability {
 }
 
 /** The health from a server's status, or of a volume that no process has open. */
-export function healthOf(status: StatusReply, url: string, jobs?: QueuesStatus): DatabaseStatus {
+export function healthOf(
+  status: StatusReply,
+  url: string,
+  { queues, work, problems: own }: Contents,
+): DatabaseStatus {
   const { totalBlocks, freeBlocks, server, lastBackupMs, recentErrors = [] } = status;
-  const problems = [...problemsOf(status, url), ...(jobs?.problems ?? [])].map(textOf);
+  const problems = [...problemsOf(status, url), ...own].map(textOf);
   // If the volume has no server, its recorded members are processes that were killed, so none is listed.
   const members = server === 0n ? [] : status.members;
   return {
@@ -73,7 +81,8 @@ export function healthOf(status: StatusReply, url: string, jobs?: QueuesStatus):
     ...(lastBackupMs === undefined ? {} : { lastBackupMs }),
     ...(status.backup && { backup: status.backup }),
     recentErrors,
-    ...(jobs !== undefined && jobs.queues.length > 0 && { queues: jobs.queues }),
+    ...(queues.length > 0 && { queues }),
+    ...(work.length > 0 && { work }),
   };
 }
 

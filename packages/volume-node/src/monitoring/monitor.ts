@@ -18,16 +18,15 @@ import type {
   LocksOverview,
   MemberOverview,
   Overview,
-  QueuesOverview,
   SpaceOverview,
 } from "./overview.ts";
-import { readContents } from "./migrations.ts";
 import { sourceOfMember } from "./queues.ts";
 import { RateHistory } from "./rates.ts";
 import { type Counted, type CountPause, Recount } from "./recount.ts";
 import { reused } from "./reused.ts";
 import { openTextOf, textOf } from "./warning.ts";
 import { warningsOf } from "./warnings.ts";
+import { readContents } from "./work.ts";
 import { givenLabel } from "../files/volume-in-folder.ts";
 
 const OVERVIEW_REST_MS = 250;
@@ -128,10 +127,11 @@ export class Monitor {
       history: this.#rates.history,
       holdings: holdings.figures && {
         ...holdings.figures,
-        queues: queues.figures?.listed ?? [],
-        queuesCount: queues.figures?.count ?? 0,
+        queues: queues.figures?.queues?.listed ?? [],
+        queuesCount: queues.figures?.queues?.count ?? 0,
       },
-      queues: queues.figures,
+      queues: queues.figures?.queues,
+      work: queues.figures?.work,
     };
   }
 
@@ -170,11 +170,11 @@ export class Monitor {
   }
 }
 
-async function countQueues(member: Member): Promise<Counted<QueuesOverview>> {
+async function countQueues(member: Member): Promise<Counted<Pick<Overview, "queues" | "work">>> {
   const timeMs = wallClockMs();
-  const { queues, problems } = await readContents(sourceOfMember(member), timeMs);
+  const { queues, work, problems } = await readContents(sourceOfMember(member), timeMs);
   const listed = queues.slice(0, INVENTORY_ROWS_MAX);
-  return { figures: { timeMs, count: queues.length, listed }, warnings: problems };
+  return { figures: { queues: { timeMs, count: queues.length, listed }, work }, warnings: problems };
 }
 
 function absenceOf({ isEvicted, isAway, isConnected }: MemberStatus): MemberOverview["state"] | undefined {

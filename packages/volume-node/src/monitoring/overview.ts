@@ -4,6 +4,7 @@ import type { ContinuousBackupStatus, Inventory, RecentError } from "@holdfast/v
 import type { CacheStatus } from "@holdfast/object-store";
 import type { ProcessDurability } from "./durability.ts";
 import type { QueueStatus } from "./queues.ts";
+import type { WorkStatus } from "./work-words.ts";
 
 /** The data of the status page, the metrics and `holdfast status --watch`. */
 export interface Overview {
@@ -47,6 +48,8 @@ export interface Overview {
   readonly holdings: Holdings | undefined;
   /** The job queues. Undefined before the first count, and while counting fails. */
   readonly queues?: QueuesOverview | undefined;
+  /** Up to 100 unfinished migrations and builds of indexes. They are read together with the queues. */
+  readonly work?: readonly WorkStatus[] | undefined;
 }
 
 /** The queues of jobs. They are counted more often than the holdings. */

@@ -1,5 +1,11 @@
 /* The queues of a volume, for `status`, the page and the metrics. */
-import { hasCode, HoldfastError, isError } from "@holdfast/environment/internal";
+import {
+  hasCode,
+  HoldfastError,
+  isError,
+  type SignalOptions,
+  withAnySignal,
+} from "@holdfast/environment/internal";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import { type Dataset, type DatasetInfo, type TextReads, textReadsOf } from "@holdfast/item-store/internal";
 import {
@@ -41,6 +47,10 @@ export interface QueuesStatus {
 export interface QueueSource {
   datasets(): Promise<readonly DatasetInfo[]>;
   readsOf(dataset: string): Promise<TextReads>;
+  count(
+    dataset: string,
+    range: SignalOptions & { readonly prefix: string; readonly from?: string; readonly limit?: number },
+  ): Promise<number>;
 }
 
 /** Queues that are read at a time. */
@@ -66,6 +76,10 @@ export function sourceOfMember(
   return {
     datasets: () => member.datasetInfos({ signal }),
     readsOf: async (name) => readsOfDataset(await member.dataset(name, { signal }), signal),
+    async count(name, range) {
+      const dataset = await member.dataset(name, { signal });
+      return await withAnySignal([signal, range.signal], (any) => dataset.count({ ...range, signal: any }));
+    },
   };
 }
 

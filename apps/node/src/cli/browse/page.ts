@@ -3,23 +3,26 @@ import { messageOf } from "@holdfast/environment/internal";
 import {
   type Content,
   HttpRefusal,
+  linkTo,
   type Markup,
   markup,
+  placeAfter,
+  placeBefore,
   queueParts,
   type QueueView,
+  shownName,
   time,
+  workSection,
 } from "@holdfast/http/internal";
 import { formatDuration, formatSize } from "@holdfast/text";
 import { contentsOf } from "./index-search.ts";
-import { shownKey } from "./stored-text.ts";
+import { shownKey, typedBytes } from "./stored-text.ts";
 import { BROWSE_STYLE } from "./style.ts";
 import {
-  amount,
   type Count,
   type Found,
   holdsObjects,
   idOf,
-  type Index,
   type Query,
   type Row,
   type Source,
@@ -85,11 +88,14 @@ async function* withCounts(
 }
 
 function sourceList({ sources, source }: View, { names, dataset, store, queue }: Query): Markup {
+  const part = typedBytes(names ?? "").toString();
   const groups = Object.entries(GROUPS).map(([kind, heading]) => {
-    const all = sources.filter((each) => each.kind === kind && each.name.includes(names ?? ""));
+    const all = sources.filter((each) => each.kind === kind && each.name.includes(part));
     const links = all
       .slice(0, NAMES_MAX)
-      .map((each) => tab({ to: { ...queryOf(each), names }, text: each.name, isCurrent: each === source }));
+      .map((each) =>
+        tab({ to: { ...queryOf(each), names }, text: shownName(each.name), isCurrent: each === source }),
+      );
     return (
       all.length > 0 &&
       markup`<div><h2>${heading}</h2>${links}${all.length > NAMES_MAX && markup`<small>and ${all.length - NAMES_MAX} more</small>`}</div>`
@@ -100,15 +106,16 @@ function sourceList({ sources, source }: View, { names, dataset, store, queue }:
 }
 
 function contentOf(source: Source, view: View, asked: Query): Markup {
-  const { indexes = [], found } = view;
+  const { found } = view;
+  const work = workSection(view);
   const query = { ...asked, ...queryOf(source) };
-  const heading = markup`<h2 class="large"><bdi>${source.name}</bdi> <small>${source.kind}</small></h2>`;
+  const heading = markup`<h2 class="large">${shownName(source.name)} <small>${source.kind}</small></h2>${work !== undefined && markup`<div id="work">${work}</div>`}`;
   const notes = [problemOf(view), (found?.notes ?? []).map((note) => markup`<p class="reading">${note}</p>`)];
   if (source.kind === "queue")
     return markup`${heading}${notes}${view.queue !== undefined && jobList(view.queue)}`;
   if (query.item === undefined)
-    return markup`${heading}${searchForm(source, indexes, query)}${notes}${found !== undefined && rowList(found, query)}`;
-  return markup`${heading}<nav aria-label="Pages"><a href="${link({ ...query, item: undefined })}">Back to the list</a></nav>${notes}${found !== undefined && detail(source, found, query)}`;
+    return markup`${heading}${searchForm(source, view, query)}${notes}${found !== undefined && rowList(found, query)}`;
+  return markup`${heading}<nav aria-label="Pages"><a href="${linkTo({ ...query, item: undefined })}">Back to the list</a></nav>${notes}${found !== undefined && detail(source, found, query)}`;
 }
 
 function jobList(queue: QueueView): Markup {
@@ -120,9 +127,11 @@ function problemOf(view: View): Content {
   return "problem" in view && markup`<p id="state" role="alert" class="bad">${messageOf(view.problem)}</p>`;
 }
 
-function searchForm(source: Source, indexes: readonly Index[], query: Query): Markup {
+function searchForm(source: Source, { indexes = [], work = [] }: View, query: Query): Markup {
   const place = { ...queryOf(source), names: query.names };
   const index = indexes.find(({ name }) => name === query.index);
+  const isStopped = (name: string): boolean =>
+    work.some(({ task, names, state }) => task === "build" && state === "stopped" && names.includes(name));
   const tabs = [
     tab({ to: place, text: "By key", isCurrent: index === undefined }),
     indexes.map(({ name, unique, state }) =>
@@ -131,7 +140,7 @@ function searchForm(source: Source, indexes: readonly Index[], query: Query): Ma
         text: [
           name,
           unique && markup` <small>unique</small>`,
-          state !== "ready" && markup` <small>${state}</small>`,
+          state !== "ready" && markup` <small>${isStopped(name) ? "stopped" : state}</small>`,
         ],
         isCurrent: name === index?.name,
       }),
@@ -157,27 +166,29 @@ function searchForm(source: Source, indexes: readonly Index[], query: Query): Ma
     <form role="search">${hidden({ ...place, index: index?.name })}${inputs}${text}${!holdsObjects(source) && reverse}<button>Search</button></form>${hint}`;
 }
 
-function rowList({ rows, cursor, columns, progress }: Found, query: Query): Markup {
+function rowList(found: Found, query: Query): Markup {
+  const { rows, cursor, columns, progress } = found;
+  if (found.isUnbuilt)
+    return markup`<p class="empty">This index has no answers until its build has finished.</p>`;
   const linkToKey = ({ key }: Row): Markup =>
-    markup`<a href="${link({ ...query, item: idOf(key) })}"><code>${shownKey(key)}</code></a>`;
+    markup`<a href="${linkTo({ ...query, item: idOf(key) })}"><code>${shownKey(key)}</code></a>`;
   const line = (row: Row): Markup =>
     markup`<li>${linkToKey(row)}${row.content !== false && markup`<code>${row.content}</code>`}<small>${factsOf(row)}</small></li>`;
   const isSearch = (query.prefix ?? query.index ?? query.text ?? query.cursor) !== undefined;
-  const first = { ...query, cursor: undefined, searched: undefined, matched: undefined };
-  const next = {
-    ...first,
-    cursor,
-    searched: progress?.searched.toString(),
-    matched: progress?.matched.toString(),
-  };
+  // A list that can be read backwards needs no trail of cursors.
+  const isReversible = "previous" in found;
+  const before = isReversible ? found.previous && { cursor: found.previous } : placeBefore(query);
+  const after = cursor && (isReversible ? { cursor } : placeAfter(query, cursor));
+  const isFirst = (isReversible ? found.previous : query.cursor) === undefined;
+  const first = { ...query, cursor: undefined, back: undefined };
   const pages = [
-    query.cursor !== undefined && markup`<a href="${link(first)}">First page</a>`,
-    cursor !== undefined &&
-      markup`<a rel="next" href="${link(next)}">${progress === undefined ? "Next page" : "Search further"}</a>`,
+    !isFirst && markup`<a href="${linkTo(first)}">First page</a>`,
+    typeof before === "object" &&
+      markup`<a rel="prev" href="${linkTo({ ...first, ...before })}">Previous page</a>`,
+    typeof after === "object" &&
+      markup`<a rel="next" href="${linkTo({ ...first, ...after })}">${progress === undefined ? "Next page" : "Search further"}</a>`,
   ];
-  const state =
-    progress !== undefined &&
-    markup`<p class="reading">The search has found ${amount(progress.matched, "match", "matches")} in ${cursor === undefined ? "" : "the first "}${amount(progress.searched)}${cursor === undefined && ", and is complete"}.</p>`;
+  const state = progress !== undefined && markup`<p class="reading">${progress}</p>`;
   const isPart = progress !== undefined && (cursor ?? query.cursor) !== undefined;
   const list =
     rows.length === 0
@@ -196,7 +207,7 @@ function table(columns: readonly Content[], rows: readonly Row[], linkToKey: (ro
   );
   const headings = [markup`<em>key</em>`, ...columns, ...(hasEnds ? [markup`<em>lifetime</em>`] : [])];
   return markup`<div id="records" role="region" aria-label="Records" tabindex="0"><table>
-    <thead><tr>${headings.map((heading) => markup`<th scope="col"><bdi>${heading}</bdi></th>`)}</tr></thead><tbody>${lines}</tbody></table></div>`;
+    <thead><tr>${headings.map((heading) => markup`<th scope="col">${heading}</th>`)}</tr></thead><tbody>${lines}</tbody></table></div>`;
 }
 
 function detail(source: Source, { rows: [row] }: Found, query: Query): Markup {
@@ -208,7 +219,7 @@ function detail(source: Source, { rows: [row] }: Found, query: Query): Markup {
       ? ephemeral !== true && markup` <span class="badge paused">does not expire</span>`
       : markup` at ${time(expiresAtMs)}`;
   return markup`<h3 class="more"><code>${shownKey(key)}</code></h3><p class="note">${factsOf(row)}${!holdsObjects(source) && end}</p>
-    ${source.kind === "collection" && markup`<p class="note"><a href="${link({ ...queryOf(source), item: query.item, json: "on" })}">The whole record as JSON</a>, to copy or to save</p>`}
+    ${source.kind === "collection" && markup`<p class="note"><a href="${linkTo({ ...queryOf(source), item: query.item, json: "on" })}">The whole record as JSON</a>, to copy or to save</p>`}
     ${isCut && markup`<p class="reading">This is only the beginning. <code>holdfast ${holdsObjects(source) && "object "}get</code> gives all of it.</p>`}
     ${content !== false && markup`<pre><code>${content}</code></pre>`}`;
 }
@@ -233,7 +244,7 @@ function tab({
   readonly text: Content;
   readonly isCurrent: boolean;
 }): Markup {
-  return markup`<a href="${link(to)}" aria-current="${String(isCurrent)}">${text}</a>`;
+  return markup`<a href="${linkTo(to)}" aria-current="${String(isCurrent)}">${text}</a>`;
 }
 
 function input({
@@ -248,21 +259,15 @@ function input({
   return markup`<label><small>${label}</small><input type="search" name="${name}" value="${value}" autocomplete="off" autocapitalize="off" spellcheck="false"></label>`;
 }
 
+/** The browser sends these values back. So they keep their invisible characters, which `markup` would turn into escapes. */
 function hidden(query: Query): Content {
-  return entriesOf(query).map(
-    ([name, value]) => markup`<input type="hidden" name="${name}" value="${value}">`,
-  );
+  return Array.from(new URLSearchParams(linkTo(query)), ([name, value]) => {
+    const source = value.replaceAll(/[^\w ./-]/gu, (character) => `&#${character.codePointAt(0)};`);
+    return markup`<input type="hidden" name="${name}" value="${{ source }}">`;
+  });
 }
 
 function queryOf(source: Source): Query {
   if (source.kind === "queue") return { queue: source.name.slice(source.name.indexOf("/") + 1) };
   return holdsObjects(source) ? { store: source.name } : { dataset: source.name };
-}
-
-function link(query: Query): string {
-  return `?${new URLSearchParams(entriesOf(query)).toString()}`;
-}
-
-function entriesOf(query: Query): [string, string][] {
-  return Object.entries(query).filter(([, value]) => value !== undefined);
 }

@@ -6,7 +6,7 @@ import { type Content, HttpRefusal, markup } from "@holdfast/http/internal";
 import { searchOf } from "./index-search.ts";
 import { tableOf } from "./record-table.ts";
 import { typedBytes, typedPrefix } from "./stored-text.ts";
-import { matchOf, shownMatch } from "./text-match.ts";
+import { hasBytes, matchOf, shownMatch, valuesAt } from "./text-match.ts";
 import { ALONE, recordJson, shownRecord } from "./values.ts";
 import {
   amount,
@@ -39,6 +39,8 @@ interface Selection {
 const SEARCH_COUNT_MAX = 10_000;
 const SEARCH_MS_MAX = 2000;
 
+const LONE_PATH = "The field has no effect without a text to look for.";
+
 /** Reads the records of a collection for one web page: a table of them, or the one record that the query names. */
 export async function readRecords(
   records: Collection,
@@ -68,6 +70,7 @@ export async function readRecords(
   const index = indexes.find(({ name }) => name === query.index);
   if (index === undefined && query.index !== undefined)
     throw new HttpRefusal(404, `There is no index "${query.index}".`);
+  if (index?.state === "building") return { rows: [], isUnbuilt: true };
   const {
     page,
     count,
@@ -84,15 +87,17 @@ export async function readRecords(
   const { name } = records;
   const counts: Count[] = [
     async ({ db, signal }) =>
-      `${amount(await (await db.collection(name, { signal })).count({ signal }))} in the collection`,
+      `${amount(await (await db.collection(name, { anyShape: true, signal })).count({ signal }))} in the collection`,
   ];
   const nouns = index?.fieldOptions?.some(({ each }) => each) === true ? ["entry", "entries"] : [];
   if (count !== undefined)
     counts.unshift(async ({ db, signal }) => {
-      const found = await count(await db.collection(name, { signal }), signal);
+      const found = await count(await db.collection(name, { anyShape: true, signal }), signal);
       return `${amount(found, ...nouns)} ${query.text === undefined ? "found" : "to search"}`;
     });
-  return { rows: await rowsOf(items, (at) => ({ cells: cells[at] ?? [] })), columns, notes, counts, ...rest };
+  const hint = query.path !== undefined && query.text === undefined ? [LONE_PATH] : [];
+  const rows = await rowsOf(items, (at) => ({ cells: cells[at] ?? [] }));
+  return { rows, columns, notes: [...notes, ...hint], counts, ...rest };
 }
 
 /** The complete JSON of the record whose key is in the query's `item`. */
@@ -150,34 +155,61 @@ async function byIndex(
 async function search(
   page: Selection["page"],
   query: Query,
-): Promise<Page & Pick<Found, "progress"> & { readonly matches?: readonly Content[] }> {
+): Promise<
+  Pick<Page, "items"> &
+    Pick<Found, "cursor" | "previous" | "progress"> & { readonly matches?: readonly Content[] }
+> {
   const paging = { limit: PAGE_COUNT, cursor: query.cursor, reverse: query.reverse !== undefined };
   if (query.text === undefined) return await page(paging);
   const [text, endMs] = [folded(typedBytes(query.text).toString()), performance.now() + SEARCH_MS_MAX];
   const path = query.path === undefined ? undefined : typedBytes(query.path.trim()).toString();
   const items: Page["items"] = [];
   const matches: Content[] = [];
-  let { cursor } = paging;
-  let searched = 0;
+  // The cursor of a search also carries the tally of its earlier pages.
+  const [first, ...counts] = query.cursor?.split(".") ?? [];
+  const [searched = 0, matched = 0, withField = 0, withBytes = 0] = counts.map((count) => Number(count) || 0);
+  const tally = { searched, matched, withField, withBytes };
+  let cursor = first;
   do {
     const read = await page({ ...paging, cursor });
     for (const item of read.items) {
-      const match = matchOf(item, { text, path });
+      const values = path === undefined ? [item.value, item.key] : valuesAt(item.value, path);
+      const match = matchOf(values, text);
+      tally.searched += 1;
+      tally.withField += Number(values.length > 0);
+      tally.withBytes += Number(match === undefined && hasBytes(values));
       if (match === undefined) continue;
+      tally.matched += 1;
       items.push(item);
-      matches.push(shownMatch(match, text));
+      matches.push(
+        shownMatch({ ...match, names: path === undefined ? match.names : [path, ...match.names] }, text),
+      );
     }
-    searched += read.items.length;
     ({ cursor } = read);
   } while (
     cursor !== undefined &&
     items.length < PAGE_COUNT &&
-    searched < SEARCH_COUNT_MAX &&
+    tally.searched - searched < SEARCH_COUNT_MAX &&
     performance.now() < endMs
   );
-  const progress = {
-    searched: searched + (Number(query.searched) || 0),
-    matched: items.length + (Number(query.matched) || 0),
-  };
-  return { items, matches, cursor, previous: undefined, progress };
+  const progress = progressOf(tally, { path, isComplete: cursor === undefined });
+  return { items, matches, cursor: cursor && [cursor, ...Object.values(tally)].join("."), progress };
+}
+
+/** Calls a search complete only if it has looked at all that could match. */
+function progressOf(
+  {
+    searched,
+    matched,
+    withField,
+    withBytes,
+  }: Readonly<Record<"searched" | "matched" | "withField" | "withBytes", number>>,
+  { path, isComplete }: { readonly path: string | undefined; readonly isComplete: boolean },
+): string {
+  const records = `${isComplete ? "" : "the first "}${amount(searched)}`;
+  if (searched > 0 && withField === 0)
+    return `No record has the field "${path}", in ${records} that the search has read.`;
+  const found = `The search has found ${amount(matched, "match", "matches")} in ${records}`;
+  if (withBytes > 0) return `${found}. It has not looked into the bytes of ${amount(withBytes)}.`;
+  return `${found}${isComplete ? ", and is complete" : ""}.`;
 }

@@ -5,8 +5,8 @@ import { HttpRefusal, queueQueryOf, type QueueView, viewQueue } from "@holdfast/
 import { type DatasetInfo, isCollection } from "@holdfast/item-store/internal";
 import { QUEUES_DATASET } from "@holdfast/job-queue/internal";
 import { shownEncodingOf } from "@holdfast/values";
-import { Volume } from "@holdfast/volume-node";
-import { readsOfDataset } from "@holdfast/volume-node/light";
+import { Volume, type WorkStatus } from "@holdfast/volume-node";
+import { readsOfDataset, readWork, sourceOfMember } from "@holdfast/volume-node/light";
 import { readJson, readRecords } from "./read-records.ts";
 import { typedBytes, typedPrefix } from "./stored-text.ts";
 import { ALONE, IN_LIST, shownBeginning, shownBytes } from "./values.ts";
@@ -47,6 +47,7 @@ export async function readView({ db, signal }: Visit, query: Query): Promise<Vie
       problem: new HttpRefusal(404, `There is no ${isStore ? "store" : "dataset"} "${name}".`),
     };
   let indexes: readonly Index[] = [];
+  let work: readonly WorkStatus[] = [];
   try {
     if (source.kind === "queue")
       return {
@@ -62,13 +63,14 @@ export async function readView({ db, signal }: Visit, query: Query): Promise<Vie
         found: await readVolume(db, (port) => read(new Volume(port), { source, query }, signal), signal),
       };
     }
-    const records = await db.collection(name, { signal });
+    const records = await db.collection(name, { anyShape: true, signal });
     if (query.json !== undefined) return { sources, json: await readJson(records, query, signal) };
+    work = await readVolume(db, (port) => readWorkOf(new Volume(port), name, signal), signal);
     indexes = await records.indexes({ signal });
-    return { sources, source, indexes, found: await readRecords(records, { indexes, query }, signal) };
+    return { sources, source, indexes, work, found: await readRecords(records, { indexes, query }, signal) };
   } catch (problem) {
     if (signal.aborted) throw problem;
-    return { sources, source, indexes, problem };
+    return { sources, source, indexes, work, problem };
   }
 }
 
@@ -88,6 +90,11 @@ async function readSources(volume: Volume, signal: AbortSignal): Promise<Source[
       .map((info) => ({ kind: kindOf(info), name: info.name, encoding: shownEncodingOf(info.user) })),
     ...stores.map(({ name, isCache }): Source => ({ kind: isCache ? "cache" : "store", name })),
   ];
+}
+
+async function readWorkOf(volume: Volume, name: string, signal: AbortSignal): Promise<readonly WorkStatus[]> {
+  const infos = (await volume.datasetInfos({ under: name, signal })).filter((info) => info.name === name);
+  return (await readWork(sourceOfMember(volume, signal), infos)).work;
 }
 
 async function isEmpty(volume: Volume, name: string, signal: AbortSignal): Promise<boolean> {

@@ -1,8 +1,7 @@
 /* Chooses the columns for the records of a page, and fills their cells. */
 import { elementsAt, valueAt } from "@holdfast/collection/internal";
-import { type Content, markup } from "@holdfast/http/internal";
+import { type Content, markup, shownName } from "@holdfast/http/internal";
 import { shortened } from "@holdfast/volume-node/light";
-import { shownText } from "./stored-text.ts";
 import { IN_CELL, shownField } from "./values.ts";
 
 /** A field gets a column if this share of the records has it. */
@@ -30,7 +29,7 @@ export function tableOf(
   const hasOthers = others.some((own) => own.length > 0);
   return {
     columns: [
-      ...Array.from(names, (name) => shownText(shortened(name || '""', IN_CELL.lengthMax))),
+      ...Array.from(names, (name) => shownName(shortened(name || '""', IN_CELL.lengthMax))),
       ...(hasOthers ? [markup`<em>other fields</em>`] : []),
     ],
     cells: fields.map((own, at) =>

@@ -1,7 +1,7 @@
 /* Stored text on the page. What cannot be seen becomes a marked escape, and a search takes the same escapes. */
 import { isUtf8 } from "node:buffer";
 import { utf8 } from "@holdfast/environment";
-import { type Content, markup } from "@holdfast/http/internal";
+import { type Content, markup, shownName } from "@holdfast/http/internal";
 
 const UNSEEN = /([\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]+)/u;
 const ESCAPE = /(\\x[\da-f]{2}|\\u\{(?:10|[\da-f])?[\da-f]{1,4}\})/i;
@@ -17,13 +17,13 @@ export function shownText(text: string): Content {
 /** A key that is not UTF-8 keeps only its printable ASCII. */
 export function shownKey(key: Uint8Array): Content {
   const bytes = Buffer.from(key);
-  if (isUtf8(bytes)) return shownText(bytes.toString());
+  if (isUtf8(bytes)) return shownName(bytes.toString());
   return bytes
     .toString("latin1")
     .split(/([^ -~]+)/)
     .map((part, at) =>
       at % 2 === 0
-        ? part
+        ? shownName(part)
         : markup`<mark>${Buffer.from(part, "latin1")
             .toString("hex")
             .replaceAll(/../g, String.raw`\x$&`)}</mark>`,

@@ -7,7 +7,6 @@ code, kbd, input { font: .8125rem/1.55 ui-monospace, monospace; }
 code { white-space: pre-wrap; unicode-bidi: isolate; }
 kbd { padding: 0 .3rem; border-radius: .25rem; background: var(--page); font-size: inherit; white-space: nowrap; }
 pre { padding: .75rem; border: 1px solid var(--line); border-radius: .5rem; }
-mark { border-radius: .2rem; background: var(--warning-back); color: var(--warning); }
 h2 small, a small { font-weight: 400; }
 h3 code { font-size: 1rem; font-weight: 600; }
 .string { color: var(--good); }
@@ -47,6 +46,7 @@ td code { white-space: pre; }
 tr > :first-child { position: sticky; left: 0; width: 0; background: var(--card); }
 tbody a { display: block; width: max-content; min-width: 1.5rem; max-width: min(20rem, 35vw); min-height: 1.5rem; }
 tbody a:not(:hover) { text-decoration: none; }
+#work { margin: .5rem 0; }
 #jobs { display: grid; gap: .75rem; }
 
 /* The counts arrive last, and are shown below the heading. */
@@ -54,7 +54,6 @@ main > section { display: flex; flex-direction: column; }
 main > section > h2 { order: -2; }
 #counts { order: -1; margin: 0; }
 #counts:not(:has(span))::after { content: "counting…"; }
-[rel=next] { margin-left: auto; }
 @media (min-width: 56rem) {
   main { display: grid; grid-template-columns: 12rem 1fr; align-items: start; gap: 1.25rem; }
   label { flex-basis: 11rem; max-width: 24rem; }

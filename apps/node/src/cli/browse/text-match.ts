@@ -1,18 +1,11 @@
 /* Finds a text in a record, and shows where it is. */
-import { inspect } from "node:util";
-import { elementsAt, folded } from "@holdfast/collection/internal";
-import { type Content, markup } from "@holdfast/http/internal";
+import { inspect, types } from "node:util";
+import { folded } from "@holdfast/collection/internal";
+import { type Content, markup, shownName } from "@holdfast/http/internal";
 import { shortened } from "@holdfast/volume-node/light";
 import { textOfTemporal } from "../output/inspected.ts";
 import { shownText } from "./stored-text.ts";
 import { IN_CELL, isIterable } from "./values.ts";
-
-/** What a person looks for. */
-export interface TextSearch {
-  /** The text to find, case-folded. */
-  readonly text: string;
-  readonly path: string | undefined;
-}
 
 /** The first value of a record that contains the text. */
 export interface Match {
@@ -30,18 +23,34 @@ const CONTEXT_LENGTH = 20;
 /** A long value is searched in pieces, so that it is not folded many times. */
 const PIECE_LENGTH = 1024;
 
-/** A match in a field is preferred to one in the key, which is shown anyway. */
-export function matchOf(
-  { key, value }: { readonly key: string; readonly value: unknown },
-  { text, path }: TextSearch,
-): Match | undefined {
-  if (path === undefined) return matchIn(value, text) ?? matchIn(key, text);
-  // The search is limited to one field. A name such as "a.b" may be a nested path or the literal name of one field, so
-  // both are searched.
-  return matchIn(
-    { [path]: [elementsAt(value, path), Object.getOwnPropertyDescriptor(value, path)?.value] },
-    text,
+/**
+ * The values at a path. A name is that of a field, a key of a map or a position in an array, and may itself have dots. An array, a set or
+ * a map that has no such name passes the path on to its elements.
+ */
+export function valuesAt(value: unknown, path: string): unknown[] {
+  const parts = partsOf(value);
+  const named = parts.filter(([name]) => name !== undefined && `${path}.`.startsWith(`${name}.`));
+  if (named.length === 0) return isIterable(value) ? parts.flatMap(([, part]) => valuesAt(part, path)) : [];
+  return named.flatMap(([name = "", part]) =>
+    name === path ? [part] : valuesAt(part, path.slice(name.length + 1)),
   );
+}
+
+/** Looks at values of any depth and at the keys of maps, but not at the names of fields, and not into bytes. */
+export function matchOf(value: unknown, text: string): Match | undefined {
+  const own = textOf(value);
+  if (own !== undefined) return folded(own).includes(text) ? { names: [], value: own } : undefined;
+  for (const [name, part] of partsOf(value)) {
+    const match = matchOf(part, text);
+    if (match === undefined) continue;
+    return name === undefined || Array.isArray(value) ? match : { ...match, names: [name, ...match.names] };
+  }
+  return types.isMap(value) ? matchOf([...value.keys()], text) : undefined;
+}
+
+/** True if the value has bytes at any depth. */
+export function hasBytes(value: unknown): boolean {
+  return isBytes(value) ? value.byteLength > 0 : partsOf(value).some(([, part]) => hasBytes(part));
 }
 
 /**
@@ -54,26 +63,28 @@ export function shownMatch({ names, value }: Match, text: string): Content {
   const path =
     names.length === 0
       ? markup`<em>key</em>`
-      : shownText(shortened(names.join(".") || '""', IN_CELL.lengthMax));
-  return markup`<span class="match"><small><bdi>${path}</bdi>:</small> <bdi>${before.length < start && "…"}${shownText(before)}<b>${shownText(found)}</b>${shownText(shortened(value.slice(end), CONTEXT_LENGTH))}</bdi></span>`;
+      : shownName(shortened(names.join(".") || '""', IN_CELL.lengthMax));
+  return markup`<span class="match"><small>${path}:</small> <bdi>${before.length < start && "…"}${shownText(before)}<b>${shownText(found)}</b>${shownText(shortened(value.slice(end), CONTEXT_LENGTH))}</bdi></span>`;
 }
 
-/** Looks at values of any depth, but not at the names of fields, and not into bytes. */
-function matchIn(value: unknown, text: string): Match | undefined {
-  if (value === undefined || ArrayBuffer.isView(value)) return undefined;
-  if (value instanceof Date) return matchIn(value.toJSON(), text);
-  const temporal = textOfTemporal(value);
-  if (temporal !== undefined) return matchIn(temporal, text);
-  if (typeof value === "string") return folded(value).includes(text) ? { names: [], value } : undefined;
-  if (typeof value !== "object" || value === null) return matchIn(inspect(value), text);
-  const parts = isIterable(value)
-    ? Array.from(value, (part) => [undefined, part] as const)
-    : Object.entries(value);
-  for (const [name, part] of parts) {
-    const match = matchIn(part, text);
-    if (match !== undefined) return name === undefined ? match : { ...match, names: [name, ...match.names] };
-  }
-  return undefined;
+/** The text of a value that has no parts. */
+function textOf(value: unknown): string | undefined {
+  if (value === undefined || typeof value === "string") return value;
+  if (types.isDate(value)) return value.toJSON() ?? inspect(value);
+  return typeof value !== "object" || value === null || types.isRegExp(value)
+    ? inspect(value)
+    : textOfTemporal(value);
+}
+
+/** The fields or elements of a value, each with the name by which a path reaches it. */
+function partsOf(value: unknown): (readonly [name: string | undefined, part: unknown])[] {
+  if (typeof value !== "object" || value === null || isBytes(value)) return [];
+  if (types.isMap(value)) return Array.from(value, ([key, part]) => [textOf(key), part]);
+  return types.isSet(value) ? Array.from(value, (part) => [undefined, part]) : Object.entries(value);
+}
+
+function isBytes(value: unknown): value is ArrayBufferView | ArrayBufferLike {
+  return ArrayBuffer.isView(value) || types.isAnyArrayBuffer(value);
 }
 
 /**

@@ -1,6 +1,7 @@
 /* What a page is asked for, and what it shows. */
 import type { Collection, Database } from "@holdfast/database";
 import type { Content, QueueView } from "@holdfast/http/internal";
+import type { WorkStatus } from "@holdfast/volume-node";
 
 /** The rows of one page. */
 export const PAGE_COUNT = 25;
@@ -22,11 +23,10 @@ export interface Query {
   /** Keeps only the records that contain this text, at the `path` if there is one. */
   readonly text?: string | undefined;
   readonly path?: string | undefined;
-  /** How many records the earlier pages of the text search have read, and how many they have found. */
-  readonly searched?: string | undefined;
-  readonly matched?: string | undefined;
   readonly reverse?: string | undefined;
   readonly cursor?: string | undefined;
+  /** The cursors of the earlier pages, for a list that has no `previous`. */
+  readonly back?: string | undefined;
   /** Shows only the item with this key, in base64url. */
   readonly item?: string | undefined;
   /** Asks for the record `item` as JSON, in place of a page. */
@@ -77,13 +77,17 @@ export interface Found {
   readonly rows: readonly Row[];
   /** Leads to the next page, if there is one. */
   readonly cursor?: string | undefined;
+  /** Leads to the page before. Only a list that can be read backwards has this field. */
+  readonly previous?: string | undefined;
   /** Sentences that say how the search was understood, or what is left out. */
   readonly notes?: readonly string[];
   /** The headings of a table of records. */
   readonly columns?: readonly Content[];
-  /** How far a search for a text has come, with its earlier pages. */
-  readonly progress?: { readonly searched: number; readonly matched: number };
+  /** A sentence on how far a search for a text has come, with its earlier pages. */
+  readonly progress?: string;
   readonly counts?: readonly Count[];
+  /** True if the chosen index cannot answer yet. */
+  readonly isUnbuilt?: true;
 }
 
 /** Reads a count, and puts it into words. It may take long, so it runs after the rest of the page was sent. */
@@ -94,6 +98,7 @@ export interface View {
   readonly sources: readonly Source[];
   readonly source?: Source;
   readonly indexes?: readonly Index[];
+  readonly work?: readonly WorkStatus[];
   readonly found?: Found;
   readonly queue?: QueueView;
   readonly json?: string;

@@ -4,12 +4,13 @@ import { nodeClock } from "@holdfast/platform-node";
 import { takeOverview } from "@holdfast/remote/internal";
 import { formatBlocks, parseCount, timeText } from "@holdfast/text";
 import type { Overview } from "@holdfast/volume-node";
-import { type CommandAccess, defaultName, healthOf } from "@holdfast/volume-node/light";
+import { type CommandAccess, defaultName, healthOf, readContents } from "@holdfast/volume-node/light";
 import { withEnding } from "../ending.ts";
 import { type Health, healthLines } from "../output/health-text.ts";
 import { toJson, writeOut } from "../output/output.ts";
 import { overviewLines } from "../output/overview-text.ts";
 import { redrawn } from "../output/screen.ts";
+import { sourceOfAccess } from "../reach/queue-source.ts";
 import { type ReachOptions, withReadAccess } from "../reach/reach.ts";
 
 /** One sample, shown as a line of JSON or as a screen. */
@@ -115,7 +116,7 @@ async function look(access: CommandAccess, url: string): Promise<Frame> {
       state: "at rest",
       timeMs: Date.now(),
       message: `no process has the volume open; ${free} free of ${total}`,
-      health: healthOf(resting, url),
+      health: healthOf(resting, url, await readContents(sourceOfAccess(access))),
     };
   }
   const overview: Overview = JSON.parse((await access.call(takeOverview, {})).json);
@@ -147,7 +148,15 @@ function linesOf(frame: Frame, options: Pick<WatchSettings, "showsDetails">): re
   }
 }
 
-function healthIn({ warnings, space, members, lastBackupMs, backup, recentErrors = [] }: Overview): Health {
+function healthIn({
+  warnings,
+  space,
+  members,
+  lastBackupMs,
+  backup,
+  recentErrors = [],
+  work = [],
+}: Overview): Health {
   return {
     problems: warnings,
     sizeBytes: space.totalBytes,
@@ -161,5 +170,6 @@ function healthIn({ warnings, space, members, lastBackupMs, backup, recentErrors
     lastBackupMs,
     backup,
     recentErrors,
+    work,
   };
 }

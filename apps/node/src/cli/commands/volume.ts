@@ -96,10 +96,13 @@ export async function runStatus(
     const warnings = warningsOf(status, url);
     const source = sourceOfAccess(access);
     const { infos } = await access.call(describeDatasets, { name: undefined, recursive: true });
-    const { queues, problems } = await readContents({ ...source, datasets: () => Promise.resolve(infos) });
+    const { problems, ...contents } = await readContents({
+      ...source,
+      datasets: () => Promise.resolve(infos),
+    });
     const isUnfinished = infos.some((info) => info.name === "main" && isUnfinishedCopy(info));
     const whole = healthOf(status, url, {
-      queues,
+      ...contents,
       problems: isUnfinished ? [UNFINISHED, ...problems] : problems,
     });
     // This command does not count as one of the user's processes.

@@ -1,13 +1,13 @@
 /* The first lines of a status. Scripts find the later lines by their first words, so these lines begin with different words. */
 import { formatDuration, formatSize, timeText } from "@holdfast/text";
 import type { DatabaseStatus, Overview, ProcessDurability, ProcessStatus } from "@holdfast/volume-node";
-import { backupStateText, durabilityText, sizeText } from "@holdfast/volume-node/light";
+import { backupStateText, durabilityText, isProblem, sizeText, workText } from "@holdfast/volume-node/light";
 import { queuesLines } from "./queue-text.ts";
 
 /** The parts of a {@link DatabaseStatus} that the lines show. */
 export interface Health extends Pick<
   DatabaseStatus,
-  "problems" | "sizeBytes" | "usedBytes" | "recentErrors" | "queues"
+  "problems" | "sizeBytes" | "usedBytes" | "recentErrors" | "queues" | "work"
 > {
   readonly roomBytes?: number | undefined;
   readonly limitBytes?: number | undefined;
@@ -16,7 +16,7 @@ export interface Health extends Pick<
   readonly backup?: (NonNullable<Overview["backup"]> & { readonly address?: string | undefined }) | undefined;
 }
 
-/** Health, size, processes, queues, backup and errors. */
+/** Health, unfinished work, size, processes, queues, backup and errors. */
 export function healthLines(health: Health, nowMs: number): readonly string[] {
   const { problems, usedBytes, processes, lastBackupMs, backup, recentErrors } = health;
   const ago = (timeMs: number): string => `${formatDuration(Math.max(0, nowMs - timeMs))} ago`;
@@ -24,6 +24,7 @@ export function healthLines(health: Health, nowMs: number): readonly string[] {
   return [
     `health    ${problems.length === 0 ? "healthy" : "not healthy"}`,
     ...problems.map((problem) => `  ${problem}`),
+    ...(health.work ?? []).flatMap((work) => (isProblem(work) ? [] : `work      ${workText(work)}`)),
     `size      ${formatSize(usedBytes)} ${sizeText(health)}`,
     `processes ${processes.length || "none"}${missingCount === 0 ? "" : `, ${missingCount} not connected`}`,
     ...durabilityLines(processes),

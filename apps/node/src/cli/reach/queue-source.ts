@@ -1,4 +1,4 @@
-/* The items of queues, as commands read them. */
+/* The items of queues and collections, as commands read them. */
 import { utf8 } from "@holdfast/environment";
 import type { TextItem, TextReads } from "@holdfast/item-store/internal";
 import { describeDatasets } from "@holdfast/remote/internal";
@@ -25,5 +25,6 @@ export function sourceOfAccess(access: CommandAccess): QueueSource {
   return {
     datasets: async () => (await access.call(describeDatasets, { name: undefined, recursive: true })).infos,
     readsOf: (dataset) => Promise.resolve(readsOf(dataset)),
+    count: (dataset, range) => access.count(dataset, range, () => {}),
   };
 }

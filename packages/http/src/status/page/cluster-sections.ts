@@ -13,7 +13,7 @@ import {
   namesText,
   sizeText,
 } from "@holdfast/volume-node/light";
-import { type Markup, markup } from "./markup.ts";
+import { type Markup, markup, shownName } from "./markup.ts";
 import { bar, list } from "./pictures.ts";
 
 /** A browser redraws the page each second. */
@@ -40,12 +40,19 @@ export function summary({
   backup,
   recentErrors = [],
   timeMs,
+  work = [],
 }: Overview): Markup {
   const connected = members.filter(isConnected).length;
   const [newest] = recentErrors;
   const backupState = backup && backupStateText(backup);
   const tiles: readonly (readonly [string, string, string])[] = [
-    ["Health", warnings.length === 0 ? "Healthy" : "Not healthy", counted(warnings.length, "problem")],
+    [
+      "Health",
+      warnings.length === 0 ? "Healthy" : "Not healthy",
+      [counted(warnings.length, "problem"), ...new Set(work.map(({ task }) => `unfinished ${task}`))].join(
+        ", ",
+      ),
+    ],
     [
       "Size",
       formatSize(space.totalBytes - space.freeBytes),
@@ -94,7 +101,7 @@ export function membersSection({ members }: Overview): Markup {
       cachedBytes,
       ...member
     }) => markup`<li class="${role === "server" && "serving"}" data-key="${rid}">
-      <div class="pair"><h3><bdi>${name}</bdi></h3> <span class="badge ${state === "connected" ? "good" : "warning"}">${state}</span></div>
+      <div class="pair"><h3>${shownName(name)}</h3> <span class="badge ${state === "connected" ? "good" : "warning"}">${state}</span></div>
       <p><small><b>${role}</b> · <code>${rid}</code></small></p>
       ${member.durability === "relaxed" && markup`<p><small>durability: ${durabilityText(member)}</small></p>`}
       <p class="pair"><small>reads a second</small> <b>${formatRate(rates?.readsPerSecond)}</b></p>
@@ -120,7 +127,7 @@ export function electionsSection({ elections, server, timeMs }: Overview): Marku
   }));
   const rows = reigns.map(
     ({ election, style }) => markup`<li class="pair" data-key="${election.term}">
-      <span class="swatch ${style}"><bdi>${election.server}</bdi> <small>term ${election.term}</small></span>
+      <span class="swatch ${style}">${shownName(election.server)} <small>term ${election.term}</small></span>
       <span>${formatDuration(timeMs - election.metMs)} ago</span>
     </li>`,
   );
@@ -135,7 +142,7 @@ export function locksSection({ locks }: Overview): Markup | undefined {
   if (locks.holdersCount + locks.waitersCount === 0) return undefined;
   const rows = locks.listed.map(
     ({ name, holders, waiters }) => markup`<li data-key="${name}">
-      <h3><bdi>${name}</bdi></h3>
+      <h3>${shownName(name)}</h3>
       <ol class="queue">${queue(holders, "holds")}${queue(waiters, "waits")}</ol>
     </li>`,
   );
@@ -152,7 +159,7 @@ function queue(parties: readonly LockParty[], verb: "holds" | "waits"): Markup {
     .slice(0, PARTIES_SHOWN_MAX)
     .map(
       ({ member, mode, forMs }) =>
-        markup`<li class="${style}"><b><bdi>${member}</bdi></b> ${verb} ${formatDuration(forMs)}${mode === "shared" && ", shared"}</li>`,
+        markup`<li class="${style}"><b>${shownName(member)}</b> ${verb} ${formatDuration(forMs)}${mode === "shared" && ", shared"}</li>`,
     );
   return markup`${shown}${restCount > 0 && markup`<li class="${style}">and ${restCount} more</li>`}`;
 }

@@ -1,5 +1,5 @@
 /* HTML from templates. Each value is text unless a template has made it, so a name cannot become markup. */
-import { escaped } from "../../listing-page.ts";
+import { escaped, markedName } from "../../listing-page.ts";
 
 /** A piece of HTML. */
 export interface Markup {
@@ -12,6 +12,11 @@ export type Content = Markup | string | number | false | readonly Content[];
 /** The tag of templates. Attributes must be quoted. */
 export function markup(parts: TemplateStringsArray, ...values: readonly Content[]): Markup {
   return { source: String.raw({ raw: parts }, ...values.map(sourceOf)) };
+}
+
+/** A key or a name, in which no character can be overlooked. */
+export function shownName(name: string): Markup {
+  return { source: `<bdi>${markedName(name)}</bdi>` };
 }
 
 function sourceOf(content: Content): string {

@@ -19,6 +19,7 @@ import {
   replicationSection,
   spaceSection,
 } from "./storage-sections.ts";
+import { workSection } from "./work-section.ts";
 
 type Section = readonly [
   id: string,
@@ -29,6 +30,7 @@ type Section = readonly [
 
 /** A card that draws nothing is left out. */
 const SECTIONS: readonly Section[] = [
+  ["work", "Migrations and builds", "whole", workSection],
   ["errors", "Recent errors", "whole", errorsSection],
   ["queues", "Queues", "whole", queuesSection],
   ["members", "Members", "whole", membersSection],
@@ -44,6 +46,7 @@ const SECTIONS: readonly Section[] = [
 
 /** A program's author looks for its data first, and for the machinery last. */
 const FOLDER_SECTIONS: readonly Section[] = [
+  ["work", "Migrations and builds", "whole", workSection],
   ["errors", "Recent errors", "whole", errorsSection],
   ["owners", "Datasets and stores", "half", ownersSection],
   ["space", "Space", "half", spaceSection],

@@ -2,7 +2,7 @@
 import { formatDuration } from "@holdfast/text";
 import type { Overview } from "@holdfast/volume-node";
 import type { Rates } from "@holdfast/volume-node/light";
-import { type Content, type Markup, markup } from "./markup.ts";
+import { type Content, type Markup, markup, shownName } from "./markup.ts";
 
 /** One line of a chart. */
 export interface Line {
@@ -79,7 +79,7 @@ export function bar(...parts: readonly (readonly [style: string, share: number])
 /** An entry for {@link list}. */
 export function barRow({ name, note = false, figure, share }: BarRow): Markup {
   return markup`<li data-key="${name}">
-    <p class="pair"><span><bdi>${name}</bdi> <small>${note}</small></span> <b>${figure}</b></p>
+    <p class="pair"><span>${shownName(name)} <small>${note}</small></span> <b>${figure}</b></p>
     ${bar(["blue", share])}
   </li>`;
 }

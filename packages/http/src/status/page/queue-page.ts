@@ -10,9 +10,10 @@ import {
   timingText,
   typesText,
 } from "@holdfast/volume-node/light";
+import { linkTo, type PagePlace, placeAfter, placeBefore } from "../../page-trail.ts";
 import { type QueueView, SHOWN_STATES, VALUE_LENGTH_MAX } from "../queue-view.ts";
 import { card, OPEN_NOTE, pageOf, time } from "./frame.ts";
-import { type Content, type Markup, markup } from "./markup.ts";
+import { type Content, type Markup, markup, shownName } from "./markup.ts";
 import { list } from "./pictures.ts";
 
 const TITLES: Readonly<Record<JobState, string>> = {
@@ -35,14 +36,11 @@ const NOTES: Readonly<Record<QueueView["shows"], Content>> = {
   data: markup`The id of a job leads to its own page, which also has its long values.`,
 };
 
-/** The link to a queue's status page. It has only a query string, so that it works below any path. */
-export function queueLink(query: {
-  readonly queue: string;
-  readonly state?: JobState;
-  readonly cursor?: string;
-  readonly job?: string;
-}): string {
-  return `?${new URLSearchParams(query).toString()}`;
+/** The link to a queue's status page. */
+export function queueLink(
+  query: PagePlace & { readonly queue: string; readonly state?: JobState; readonly job?: string },
+): string {
+  return linkTo(query);
 }
 
 /** The page of a queue that could be read. */
@@ -96,9 +94,16 @@ function factsOf(queue: QueueStatus): readonly string[] {
 
 function jobsCard({ state, jobs, cursor }: QueueView["pages"][number], view: QueueView): Markup {
   const rows = jobs.map((job) => jobRow(job, view));
-  const more =
+  const link = (place: PagePlace): string => queueLink({ queue: view.name, state, ...place });
+  const before = placeBefore(view);
+  const links = [
+    view.cursor !== undefined && markup`<a href="${link({})}">First page</a>`,
+    before !== undefined && markup`<a rel="prev" href="${link(before)}">Previous page</a>`,
     cursor !== undefined &&
-    markup`<p class="more"><a href="${queueLink({ queue: view.name, state, ...(view.state !== undefined && { cursor }) })}">More ${state} jobs</a></p>`;
+      markup`<a rel="next" href="${link(view.state === undefined ? {} : placeAfter(view, cursor))}">More ${state} jobs</a>`,
+  ];
+  const more =
+    links.some(Boolean) && markup`<nav class="more" aria-label="Pages of ${state} jobs">${links}</nav>`;
   return card({
     id: state,
     title: TITLES[state],
@@ -139,7 +144,7 @@ function jobRow(job: StoredJob, view: QueueView): Markup {
     ),
   ];
   const note = markup`${endedAtMs === undefined ? "due" : state} ${time(endedAtMs ?? job.dueAtMs)} · ${counted(attempts, "attempt")}${priority !== 0 && ` · priority ${priority}`}`;
-  return row({ key: id, title: markup`<a href="${link}">${id}</a>`, note }, [fields, guarded]);
+  return row({ key: id, title: markup`<a href="${link}">${shownName(id)}</a>`, note }, [fields, guarded]);
 }
 
 function schedulesCard(view: QueueView): Markup {
@@ -159,7 +164,7 @@ function scheduleRow(schedule: Schedule, view: QueueView): Markup {
   const { name, nextAtMs, text } = schedule;
   const isLate = isOverdue(view.queue, { tickMs: nextAtMs, nowMs: view.timeMs });
   const note = markup`next tick ${time(nextAtMs)} ${isLate && markup`<span class="badge warning">overdue</span>`}`;
-  return row({ key: name, title: name, note }, [
+  return row({ key: name, title: shownName(name), note }, [
     field("Ticks", timingText(schedule)),
     view.shows === "data" && field("Data", jsonValue(text, view)),
   ]);
@@ -169,7 +174,7 @@ function row(
   { key, title, note }: Readonly<Record<"key" | "title" | "note", Content>>,
   fields: Content,
 ): Markup {
-  return markup`<li data-key="${key}"><div><h3><bdi>${title}</bdi></h3><small>${note}</small></div><dl>${fields}</dl></li>`;
+  return markup`<li data-key="${key}"><div><h3>${title}</h3><small>${note}</small></div><dl>${fields}</dl></li>`;
 }
 
 function field(name: string, value: Content | undefined): Content {

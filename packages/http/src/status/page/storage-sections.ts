@@ -2,7 +2,7 @@
 import { formatDuration, formatSize } from "@holdfast/text";
 import type { Overview } from "@holdfast/volume-node";
 import { ageText, counted, type SpaceOverview } from "@holdfast/volume-node/light";
-import { type Markup, markup } from "./markup.ts";
+import { type Markup, markup, shownName } from "./markup.ts";
 import { bar, barRow, list } from "./pictures.ts";
 
 const USES: readonly (readonly [use: keyof SpaceOverview["usedBytes"], title: string, style: string])[] = [
@@ -87,7 +87,7 @@ export function cachesSection({ holdings, members, space, timeMs }: Overview): M
   if (holdings === undefined || holdings.caches.length === 0) return undefined;
   const rows = holdings.caches.map(
     ({ name, usedBytes, limitBytes, ...counts }) => markup`<li data-key="${name}">
-      <p class="pair"><bdi>${name}</bdi> <b>${formatSize(usedBytes)}${limitBytes !== undefined && ` of ${formatSize(limitBytes)}`}</b></p>
+      <p class="pair">${shownName(name)} <b>${formatSize(usedBytes)}${limitBytes !== undefined && ` of ${formatSize(limitBytes)}`}</b></p>
       ${bar(["blue", usedBytes / (limitBytes ?? usedBytes + space.freeBytes)])}
       <small>${counted(counts.objectsCount, "object")}, ${counts.fetchingCount} being fetched, ${counts.waitingCount} waiting.
         This term: ${formatSize(counts.fetchedBytes)} fetched, ${formatSize(counts.evictedBytes)} evicted.</small>

@@ -30,6 +30,7 @@ h1, h2, h3, b { font-weight: 600; }
 ul, ol { padding: 0; list-style: none; }
 small, dt, .note, .keys { color: var(--soft); font-size: .78rem; }
 code { font-family: ui-monospace, monospace; }
+mark { border-radius: .2rem; background: var(--warning-back); color: var(--warning); }
 time { white-space: nowrap; }
 a, summary { color: var(--blue); }
 summary { margin-top: .5rem; padding: .25rem 0; cursor: pointer; }
@@ -82,6 +83,7 @@ section, .summary > div { padding: .9rem 1rem; border: 1px solid var(--line); bo
 .members .serving { border-color: var(--blue); box-shadow: 0 0 0 1px var(--blue); }
 .serving small b { color: var(--blue); }
 .jobs li, .more { margin-top: .6rem; padding-top: .6rem; border-top: 1px solid var(--line); }
+[rel=next] { margin-left: auto; }
 .jobs li { display: grid; gap: .2rem 1.5rem; }
 .jobs dl { display: grid; grid-template-columns: 4.25rem 1fr; gap: .15rem .5rem; align-content: start; align-items: baseline; }
 .jobs code { white-space: pre-wrap; }
