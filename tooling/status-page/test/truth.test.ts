@@ -319,7 +319,8 @@ describe.skipIf(!existsSync(CHROMIUM))("the pages tell the truth (needs Chromium
     expect(await textsOf("tbody a")()).toEqual(["u1003"]);
   });
 
-  async function expectWayBack(url: string): Promise<void> {
+  /** Goes three pages on and three back, and resolves with the rows of those pages on each way. */
+  async function walk(url: string): Promise<Record<"forth" | "back", string[][]>> {
     const listed = textsOf("tbody a, #rows a, #waiting h3");
     const follow = async (rel: string): Promise<void> => {
       const link = page.locator(`[rel=${rel}]`);
@@ -327,14 +328,12 @@ describe.skipIf(!existsSync(CHROMIUM))("the pages tell the truth (needs Chromium
       await Promise.all([page.waitForEvent("load"), link.click()]);
     };
     await page.goto(url);
-    const seen: string[][] = [];
-    for (; seen.length < 3; await follow("next")) seen.push(await listed());
-    expect(new Set([...seen.flat(), ...(await listed())]).size).toBeGreaterThan(75);
-    for (const before of seen.toReversed()) {
-      await follow("prev");
-      expect(await listed()).toEqual(before);
-    }
+    const [forth, back]: [string[][], string[][]] = [[], []];
+    for (; forth.length < 3; await follow("next")) forth.push(await listed());
+    expect(new Set([...forth.flat(), ...(await listed())]).size).toBeGreaterThan(75);
+    for (; back.length < 3; back.unshift(await listed())) await follow("prev");
     expect(await page.locator("[rel=prev]").count()).toBe(0);
+    return { forth, back };
   }
 
   test("records, matches and items lead back from their fourth page to the third, and on to the first", async () => {
@@ -343,8 +342,10 @@ describe.skipIf(!existsSync(CHROMIUM))("the pages tell the truth (needs Chromium
     await db.batch(Array.from({ length: 80 }, (_, at) => ({ key: `k ${at}`, value: at })));
     const browse = await browseAt(folder);
 
-    for (const list of ["dataset=users", "dataset=users&text=example&reverse=on", "dataset=main"])
-      await expectWayBack(`${browse}?${list}`);
+    for (const list of ["dataset=users", "dataset=users&text=example&reverse=on", "dataset=main"]) {
+      const { forth, back } = await walk(`${browse}?${list}`);
+      expect(back).toEqual(forth);
+    }
   });
 
   test("objects and jobs lead back from their fourth page to the third, and on to the first", async () => {
@@ -355,11 +356,14 @@ describe.skipIf(!existsSync(CHROMIUM))("the pages tell the truth (needs Chromium
     await Promise.all(keys.flatMap((key) => [files.put(key, key), mail.add(key, { id: key })]));
     await using volume = await openVolume(join(folder, "volume.hf"), VOLUME);
 
-    await expectWayBack(
+    for (const url of [
       `${await served(createObjectHandler(volume, { root: "files", list: true }))}?list&limit=20`,
-    );
-    await expectWayBack(`${await browseAt(folder)}?store=files`);
-    await expectWayBack(`${await addressOf(db)}?queue=mail&state=waiting`);
+      `${await browseAt(folder)}?store=files`,
+      `${await addressOf(db)}?queue=mail&state=waiting`,
+    ]) {
+      const { forth, back } = await walk(url);
+      expect(back).toEqual(forth);
+    }
   });
 
   test("spaces and invisible characters in keys and names have marks, and such a store can be searched", async () => {
