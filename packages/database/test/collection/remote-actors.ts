@@ -15,8 +15,14 @@ export interface Remote<Actor extends Calls<Actor>> {
 
 type Answer = { readonly value: never } | { readonly stack: string; readonly code: unknown };
 
-/** @param expression - The text that makes the actor. It may use `holdfast`, and `die`, which kills the process. */
-export function actorInProcess<Actor extends Calls<Actor>>(expression: string): Remote<Actor> {
+/**
+ * @param expression - The text that makes the actor. It may use `holdfast`, and `die`, which kills the process.
+ * @param launcher - A command that executes the words after it, in the same process.
+ */
+export function actorInProcess<Actor extends Calls<Actor>>(
+  expression: string,
+  launcher: readonly string[] = [],
+): Remote<Actor> {
   const source = `
     import * as holdfast from ${JSON.stringify(HOLDFAST)};
     const die = () => process.kill(process.pid, "SIGKILL");
@@ -24,10 +30,13 @@ export function actorInProcess<Actor extends Calls<Actor>>(expression: string): 
     process.on("disconnect", () => process.exit());
     process.on("message", ([name, ...given]) =>
       actor[name](...given).then((value) => process.send({ value }), ({ stack, code }) => process.send({ stack, code })));`;
-  const child = start<unknown[], Answer>([process.execPath, "--input-type=module", "-e", source], {
-    stdio: ["ignore", "inherit", "inherit", "ipc"],
-    serialization: "advanced",
-  });
+  const child = start<unknown[], Answer>(
+    [...launcher, process.execPath, "--input-type=module", "-e", source],
+    {
+      stdio: ["ignore", "inherit", "inherit", "ipc"],
+      serialization: "advanced",
+    },
+  );
   return {
     async call(name, ...given): Promise<never> {
       const answer = await child.ask([name, ...given]).catch((cause: unknown) => {
