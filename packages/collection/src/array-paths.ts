@@ -24,7 +24,8 @@ const sampled: WeakSet<Index> = new WeakSet();
 /** The first field of an index whose path leads through an array in this record. */
 export function arrayMisfitOf(index: Declared, record: unknown): Misfit | undefined {
   if (isNotes(index)) return undefined;
-  for (const [at, field] of index.fields.entries()) {
+  for (let at = 0; at < index.fields.length; at += 1) {
+    const field = index.fields[at] as string;
     const array =
       field.includes(".") && index.fieldOptions?.[at]?.each !== true ? arrayOn(record, field) : undefined;
     if (array === undefined || meetsConditions(index, record) !== true) continue;

@@ -32,7 +32,8 @@ export function entriesOf(index: Index, { key, value }: KeyedRecord): string[] |
   if (isNotes(index)) return isWanted === true ? noteEntriesOf(index, key, value) : [];
   if (isWanted !== true) return isWanted === false ? [] : isWanted;
   let entries = [ENTRIES + index.id];
-  for (const [at, field] of index.fields.entries()) {
+  for (let at = 0; at < index.fields.length; at += 1) {
+    const field = index.fields[at] as string;
     const options = index.fieldOptions?.[at];
     if (options?.each === true) {
       const [[head], elements] = [entries, encodedElements(value, field, options)];
@@ -46,9 +47,9 @@ export function entriesOf(index: Index, { key, value }: KeyedRecord): string[] |
     if (text === undefined) entries = [];
     else for (let own = 0; own < entries.length; own += 1) entries[own] += text;
   }
-  for (const [at, values] of entries.entries()) {
+  for (let at = 0; at < entries.length; at += 1) {
     // `join` makes one flat string, which V8 sorts, hashes and encodes faster than the rope that `+` makes.
-    const entry = (entries[at] = [values, VALUES_END, index.unique ? "" : key].join(""));
+    const entry = (entries[at] = [entries[at], VALUES_END, index.unique ? "" : key].join(""));
     // The entry's key must fit the limit in UTF-8. Its bytes are counted only if it could be too long, at three bytes
     // for each UTF-16 unit.
     const excessBytes =

@@ -6,9 +6,11 @@ const POSITION = /^\d+$/;
 
 /** The value at a path; undefined if it is missing or null. */
 export function valueAt(record: unknown, path: string): unknown {
-  let value = record;
   // For a path without dots, `split` would cost more than the look-up itself.
-  for (const name of path.includes(".") ? path.split(".") : [path]) {
+  if (!path.includes("."))
+    return hasField(record, path) ? (Reflect.get(record, path) ?? undefined) : undefined;
+  let value = record;
+  for (const name of path.split(".")) {
     if (!hasField(value, name)) return undefined;
     value = Reflect.get(value, name);
   }

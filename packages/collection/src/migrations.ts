@@ -116,18 +116,18 @@ export async function runMigrations(store: CollectionStore, run: Run): Promise<v
     const hasKnownIndexes = indexes.every(({ id }) => results.indexes.some((own) => own.id === id));
     const changes: Change[] = [];
     const replace = ({ key, bytes, expiresAtMs }: PassedRecord, record: Packed): number => {
-      if (Buffer.compare(record.bytes, bytes) === 0) return bytes.length;
+      if (Buffer.compare(record.bytes, bytes) === 0) return 0;
       const value = entriesBytes === 0 ? undefined : decodeRecord(key, bytes);
       changes.push({ key, record, expiresAtMs, before: { key, bytes, value, expiresAtMs } });
-      return ENTRY_BYTES + bytes.length + record.bytes.length + entriesBytes;
+      return ENTRY_BYTES + record.bytes.length + entriesBytes;
     };
     const take = (stored: PassedRecord, { bytes, isAlike }: KeptResult): number => {
       const { key, expiresAtMs } = stored;
-      if (bytes.length === 0) return stored.bytes.length;
+      if (bytes.length === 0) return 0;
       if (!isAlike || !hasKnownIndexes)
         return replace(stored, { bytes, value: decodeRecord(key, bytes), ofNewFormat: results.ofNewFormat });
       items.put(RECORDS + key, bytes, expiresAtMs === undefined ? undefined : { expiresAtMs });
-      return ENTRY_BYTES + stored.bytes.length + bytes.length;
+      return ENTRY_BYTES + bytes.length;
     };
     const visit = (stored: PassedRecord): MaybePromise<number> => {
       const { key, bytes } = stored;

@@ -51,8 +51,8 @@ export interface PassedRecord {
 /** What one step does, in its transaction. */
 export interface PassStep {
   /**
-   * Collects the work for one record, which `write` does later. Returns about how many bytes of reads and writes that
-   * adds to the transaction.
+   * Collects the work for one record, which `write` does later. Returns about how many bytes that adds to the commit, which
+   * has only a hash of the records that were read.
    */
   visit(record: PassedRecord): MaybePromise<number>;
   /** Writes what `visit` has collected for this transaction's records, and the position after them. */

@@ -134,7 +134,8 @@ async function outcomeOf(
     const isChanged = result !== stored && Buffer.compare(result.bytes, bytes) !== 0;
     const { value, converted, ofNewFormat } = result;
     const record = { key, value, converted, expiresAtMs };
-    const after = isChanged ? kept.flatMap((index) => indexEntriesOf(stage, index, record)) : [...before];
+    const after = isChanged ? [] : [...before];
+    if (isChanged) for (const index of kept) after.push(...indexEntriesOf(stage, index, record));
     const isAlike = ofNewFormat === undefined && areAlike(before, after);
     for (const index of added) after.push(...indexEntriesOf(stage, index, record));
     const wanted = after.filter(isUnique);

@@ -19,7 +19,7 @@ import {
   type Shelf,
   type WriteAccess,
 } from "@holdfast/collection/internal";
-import { optionsOf, pooledCopy, signalOf } from "@holdfast/environment/internal";
+import { optionsOf, signalOf } from "@holdfast/environment/internal";
 import { type Codec, DecodedWatcher, type Watcher, type WatchEvent } from "@holdfast/item-store/internal";
 import { asMigration, outsideBodies } from "@holdfast/volume-node/light";
 import { type KeyWatchOptions, WATCH_OPTIONS } from "../items/items.ts";
@@ -30,10 +30,13 @@ import { AdmittedWatcher } from "./admitted-watcher.ts";
 import type { Opening } from "./options.ts";
 import type { Collection } from "./types.ts";
 
-/** A codec that passes bytes through, because a collection encodes its items itself. No program gets them, so their copies may share memory. */
+/**
+ * A codec that passes bytes through, because a collection encodes its items itself. They are views of caches, which stay valid. A collection
+ * needs no copy, because it changes none, gives none to a program, and keeps none beyond a call.
+ */
 export const AS_ENCODED: Codec<Uint8Array> = {
   encode: (value) => value,
-  decode: pooledCopy,
+  decode: (bytes) => bytes,
   isBorrowing: true,
 };
 

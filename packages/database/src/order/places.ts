@@ -113,11 +113,17 @@ export class Places {
   /** The calls that may begin. A loop works through them, because each may let further ones begin. */
   readonly #due: OrderedCall[] = [];
   #stamp = 0;
+  #callsCount = 0;
   #writesCount = 0;
 
   /** The stamp of the next call. */
   get stamp(): number {
     return this.#stamp;
+  }
+
+  /** True if no call waits or is under way. */
+  get isEmpty(): boolean {
+    return this.#callsCount === 0;
   }
 
   /** False if no write waits or is under way, so that every read may begin. */
@@ -138,6 +144,7 @@ export class Places {
       onLeft: undefined,
     };
     this.#stamp += 1;
+    this.#callsCount += 1;
     if (request.kind !== READING) this.#writesCount += 1;
     const names = queuedNamesOf(request);
     (names === undefined ? this.#unqueued : this.#queued).of(request).add(place);
@@ -152,6 +159,7 @@ export class Places {
     if (place.state === "left") return;
     const { request } = place;
     place.state = "left";
+    this.#callsCount -= 1;
     if (request.kind !== READING) this.#writesCount -= 1;
     const names = queuedNamesOf(request);
     (names === undefined ? this.#unqueued : this.#queued).of(request).delete(place);

@@ -217,6 +217,8 @@ class RunOfBody {
     // A call in a transaction waits only for earlier calls that are ordered in the same queue as the transaction.
     // Internal datasets, such as the ledger of a size limit, have a queue of their own.
     if (line.bodies !== trace?.bodies) return;
+    if (access === "write" && trace.outer === undefined && line.places.isEmpty)
+      return void (this.#writesCount += 1);
     const extent = line.extentOf(keys);
     if (access !== "write") trace.reads(extent);
     const refusal = access === "read" ? undefined : trace.outer?.refusalOf(extent);
