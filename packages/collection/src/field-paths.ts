@@ -26,14 +26,8 @@ export function cellAt(cell: Cell, record: unknown, path: string): Cell {
 
 /** The values at a path that may lead through arrays, sets and maps. An array or a set at the end of the path gives its elements. */
 export function elementsAt(record: unknown, path: string): unknown[] {
-  const follow = (value: unknown, name: string): unknown[] =>
-    hasField(value, name)
-      ? [Reflect.get(value, name)]
-      : hasElements(value, name)
-        ? Array.from(value.values()).flatMap((element) => follow(element, name))
-        : [];
   let values = [record];
-  for (const name of path.split("."))
+  for (const name of path.includes(".") ? path.split(".") : [path])
     values = values.length === 1 ? follow(values[0], name) : values.flatMap((value) => follow(value, name));
   const elements: unknown[] = [];
   for (const value of values)
@@ -68,6 +62,13 @@ export function isOnPath(steps: readonly (string | number)[], path: string, each
 
 export function isList(value: unknown): value is readonly unknown[] | ReadonlySet<unknown> {
   return Array.isArray(value) || types.isSet(value);
+}
+
+function follow(value: unknown, name: string): unknown[] {
+  if (hasField(value, name)) return [Reflect.get(value, name)];
+  return hasElements(value, name)
+    ? Array.from(value.values()).flatMap((element) => follow(element, name))
+    : [];
 }
 
 function hasField(value: unknown, name: string): value is object {
