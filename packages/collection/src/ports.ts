@@ -23,7 +23,7 @@ export interface Reads extends QueryReads {
   scan(range: RecordRange): AsyncGenerator<Item, void, void>;
   count(range: RecordRange): Promise<number>;
   /** Shows the items of a range where the store's cursor finds them. Only a read view has it. */
-  readonly rows?: (range: RecordRange) => RowCursor;
+  readonly rows?: (range: RecordRange, isPassing: boolean) => RowCursor;
 }
 
 /** The calls of a transaction. */

@@ -71,7 +71,7 @@ interface Pending {
 const LOADS_AT_ONCE_MAX = 256;
 
 /** The event loop turns after this time. */
-const TURN_MS = 10;
+const TURN_MS = 5;
 
 const NO_SLOTS = new Int32Array(0);
 

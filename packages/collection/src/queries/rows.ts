@@ -1,5 +1,6 @@
 /* The rows of a range from an ordinary scan, where the store's own cursor is out of reach: in a transaction, a snapshot or a client. */
 import { type RowCursor, USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
+import { RECORDS } from "../layout.ts";
 import type { Reads } from "../ports.ts";
 import type { RecordRange } from "../types.ts";
 
@@ -9,7 +10,8 @@ const ROWS_MAX = 256;
 const encoder = new TextEncoder();
 
 export function rowsOf(items: Reads, range: RecordRange): RowCursor {
-  if (items.rows !== undefined) return items.rows(range);
+  // Records take longer to decode than to read again, and would push the entries of indexes out of the cache.
+  if (items.rows !== undefined) return items.rows(range, range.prefix?.startsWith(RECORDS) === true);
   const [scan, key] = [items.scan(range), new Uint8Array(USER_KEY_BYTES_MAX)];
   const keyView = new DataView(key.buffer);
   return {

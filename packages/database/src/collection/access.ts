@@ -236,7 +236,11 @@ async function readTogether<R>(
 }
 
 function readsOfView({ getMany, rows }: DatasetReadView, within: TransactionPort): Reads {
-  return { ...readsOver(partOf(within)), getMany, rows: (range) => rows(storeRangeOf(range)) };
+  return {
+    ...readsOver(partOf(within)),
+    getMany,
+    rows: (range, isPassing) => rows(storeRangeOf(range), isPassing),
+  };
 }
 
 function readsOfPort(port: DatasetPort): Reads {

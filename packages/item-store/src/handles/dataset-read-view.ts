@@ -19,8 +19,8 @@ import { TransactionAttempt, TransactionPort } from "./transaction-port.ts";
  */
 export interface DatasetReadView {
   read<R>(body: (items: TransactionPort) => Promise<R>): Promise<R>;
-  /** The living items of a range without ephemeral ones. They need no object each. */
-  readonly rows: (range: ScanOptions) => RowCursor;
+  /** The living items of a range without ephemeral ones. They need no object each. With `isPassing`, few of their blocks are cached. */
+  readonly rows: (range: ScanOptions, isPassing: boolean) => RowCursor;
   /** The values of these keys, without the books of a transaction. They must not be changed. */
   readonly getMany: (keys: readonly string[]) => Promise<(Uint8Array | undefined)[]>;
   readonly release: Cancel;
@@ -42,8 +42,8 @@ export async function takeReadView(
     await port.settled(signal);
     return await port.confirmed(found, signal);
   };
-  const rows = (range: ScanOptions): RowCursor => {
-    const visited = new VisitedRows(view, planOf(port.keys, range, "lent"));
+  const rows = (range: ScanOptions, isPassing: boolean): RowCursor => {
+    const visited = new VisitedRows(view, planOf(port.keys, range, "lent"), isPassing);
     return {
       visit: async (visitor) => await checked(await visited.visit(visitor)),
       close: () => visited.close(),

@@ -56,6 +56,7 @@ export class VisitedRows implements RowCursor, Row {
   readonly #readView: ReadView;
   readonly #range: KeyRange | undefined;
   readonly #isReverse: boolean;
+  readonly #isPassing: boolean;
   #cursor: PositionedCursor | undefined;
   #position: ItemPosition | undefined;
   #bytesLeft = 0;
@@ -63,11 +64,13 @@ export class VisitedRows implements RowCursor, Row {
   #shownCount = 0;
   #passedCount = 0;
 
+  /** @param isPassing - If true, the blocks are read as for a count, which caches few of them. */
   constructor(
     readView: ReadView,
     { range, isReverse }: { readonly range: KeyRange | undefined; readonly isReverse: boolean },
+    isPassing: boolean,
   ) {
-    [this.#readView, this.#range, this.#isReverse] = [readView, range, isReverse];
+    [this.#readView, this.#range, this.#isReverse, this.#isPassing] = [readView, range, isReverse, isPassing];
   }
 
   visit(visitor: RowVisitor): Promise<boolean> {
@@ -113,7 +116,9 @@ export class VisitedRows implements RowCursor, Row {
 
   #open(): PositionedCursor | undefined {
     this.#passedCount = 0;
-    return this.#range && this.#readView.cursor(this.#range, this.#isReverse, "lent");
+    return (
+      this.#range && this.#readView.cursor(this.#range, this.#isReverse, this.#isPassing ? "counted" : "lent")
+    );
   }
 
   /** False for a row that is deleted or has expired. */
