@@ -200,7 +200,7 @@ export class MigrationStoppedError extends HoldfastError<
     const reason = cause instanceof RecordError || !isError(cause?.cause) ? cause : cause.cause;
     const rest =
       doneCount === 0
-        ? "Nothing was written"
+        ? "Its records are as they were, but a collection that the call has migrated before keeps its new shape"
         : "The converted records keep their new shape, so only a release that lists it can start";
     const message = `the migration "${migration}" of "${collection}" ${state} (${reason?.message ?? RESULTS_LOST}). ${rest}: ${step}, and start this release again, which goes on from there`;
     super(

@@ -126,7 +126,9 @@ async function apply(plan: Plan, { results, ...rehearsal }: Rehearsal, all: read
     isFinished = true;
     await declareIndexes(stage, release.indexes, release);
   } catch (cause) {
-    if (doneCount === 0 || !(cause instanceof HoldfastError) || isOrderlyEnd(cause)) throw cause;
+    const hasBegun =
+      doneCount > 0 || all.slice(0, all.indexOf(plan)).some((other) => other.pending.length > 0);
+    if (!hasBegun || !(cause instanceof HoldfastError) || isOrderlyEnd(cause)) throw cause;
     // This only makes the status say at once that nobody runs the migration. If it fails too, the mark expires.
     if (cause.category === "usage" || cause.category === "conflict")
       await Promise.allSettled([stage.transact((items) => items.delete(MIGRATING))]);

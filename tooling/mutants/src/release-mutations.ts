@@ -162,7 +162,7 @@ export const RELEASE_MUTATIONS: readonly Mutation[] = [
       {
         file: `${OPENING}/opening.ts`,
         text: "calls?.last ?? own",
-        replacement: "calls?.last ?? (own.isBare ? { ...own, migrations: undefined } : own)",
+        replacement: "calls?.last ?? { ...own, migrations: undefined }",
       },
     ],
   },

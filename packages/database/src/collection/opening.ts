@@ -37,12 +37,13 @@ const callsOfOwners: WeakMap<object, Map<string, Calls>> = new WeakMap();
 export function openAll(door: Door, openings: readonly Opening[]): Promise<Record<string, unknown>> {
   const byName = callsOfOwners.getOrInsertComputed(door.owner, () => new Map());
   const mayWrite = !isInMigration();
-  // The earlier call may be waiting for the function that makes this one.
-  const mayWait = mayWrite && door.bodies.calling === undefined;
+  // An earlier call may be waiting for the migration or the validator that makes this one.
+  const mayWait = mayWrite && door.bodies.calling?.isConfined !== true;
   const wantedOf = async (own: Opening): Promise<Wanted> => {
-    const calls = own.isBare ? byName.get(own.name) : undefined;
+    const calls = own.anyShape === true ? undefined : byName.get(own.name);
+    // Two rehearsals at once would give each record to the same function twice.
     if (mayWait && calls?.ended !== undefined) await cancellable(calls.ended, own.signal, "the opening");
-    return { ...own, mayWrite, listing: calls?.last ?? own };
+    return { ...own, mayWrite, listing: own.isBare ? (calls?.last ?? own) : own };
   };
   const listing = openings.filter((own) => !own.isBare && own.anyShape !== true && own.dryRun !== true);
   const opening = outsideBodies(async () => {

@@ -157,6 +157,17 @@ test("only a record that has changed since the rehearsal meets the function agai
   expect(await things.count({ where: { hasBio: true } })).toBe(28);
 });
 
+test("two requests that open a collection at once do not give its function each record twice", async () => {
+  const db = await openHere(":memory:");
+  const things = await filled(db, 12);
+  const options = { migrations: only(clearingRepeats()) };
+
+  await Promise.all([db.collection("things", options), db.collections({ things: options })]);
+
+  expect(await all(things.keys({ where: { email: null } }))).toEqual(["0009"]);
+  expect(options.migrations[0]?.change).toHaveBeenCalledTimes(12);
+});
+
 test("a duplicate among the results of a function with state is found without a second run", async () => {
   const db = await openHere(":memory:");
   await filled(db, 5);

@@ -45,6 +45,17 @@ test("a release whose second collection fails its rehearsal changes and creates 
   expect([...tasks]).toEqual(["customers migration", "customers build", "products migration"]);
 });
 
+test("a release that stops at its second collection does not say that nothing was written", async () => {
+  const { db, tool } = await shop();
+  const products = only(({ price }) => ({ price: price.toFixed(2) }));
+  const onProgress = () => void tool.products.put("tea", {});
+
+  await expect(db.collections({ customers: country, products }, { onProgress })).rejects.toMatchObject({
+    code: "ERR_HOLDFAST_MIGRATION_STOPPED",
+    message: expect.stringMatching(/migrated before keeps its new shape.*correct that record/),
+  });
+});
+
 test("a dry run tells the work of each collection, and writes nothing", async () => {
   const { db, stored } = await shop();
 
