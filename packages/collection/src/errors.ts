@@ -169,7 +169,8 @@ export class MigrationFailedError extends RecordError<
   }
 }
 
-const RESULTS_LOST = "the results of its rehearsal were lost while this process was paused or cut off";
+const RESULTS_LOST =
+  "the results of its rehearsal were lost by a rollback, or while this process was paused or cut off";
 
 /** A migration has passed its rehearsal, and has then stopped. The records that it has converted keep their new shape. */
 export class MigrationStoppedError extends HoldfastError<

@@ -107,5 +107,10 @@ export { ReopeningError } from "./lasting/errors.ts";
 export { arrivesTwice } from "./mistakes/bypasses.ts";
 export { CallChecks, type Surroundings } from "./mistakes/call-checks.ts";
 export { datasetOptionsOf, VolumeChecks } from "./mistakes/volume-checks.ts";
-export { asMigration, isInMigration, refusalInMigration } from "./mistakes/migration-calls.ts";
+export {
+  asMigration,
+  isInMigration,
+  outsideMigration,
+  refusalInMigration,
+} from "./mistakes/migration-calls.ts";
 export { outsideBodies, WatchedBodies } from "./mistakes/watched-bodies.ts";

@@ -51,8 +51,7 @@ export function openCollections(
   client: Client,
   openings: readonly Opening[],
 ): Promise<Record<string, unknown>> {
-  const { bodies } = client.surroundings;
-  return openAll({ owner: client, bodies, reach: (own, { create }) => reach(client, own, create) }, openings);
+  return openAll({ owner: client, reach: (own, { create }) => reach(client, own, create) }, openings);
 }
 
 async function reach(client: Client, own: Opening, create: boolean): Promise<Reached> {

@@ -171,6 +171,7 @@ export class RemoteVolume extends DatasetsVolume {
   }
 
   async #open(checking: Checking): Promise<Record<string, unknown>> {
+    new CallChecks(this.#checks, { of: "volume" }).unconfined("collection");
     const code = await import("./open-collection.ts");
     this.#client ??= clientOf(this, this.#connection, this.#checks);
     return await code.openCollections(this.#client, checking(code));

@@ -25,10 +25,7 @@ interface Home {
 /** The caller must run this within `scope.call`, so that `close` waits for it. */
 export function openCollections(home: Home, openings: readonly Opening[]): Promise<Record<string, unknown>> {
   const { scope } = home;
-  return openAll(
-    { owner: scope, bodies: scope.shared.bodies, reach: (own, { create }) => reach(home, own, create) },
-    openings,
-  );
+  return openAll({ owner: scope, reach: (own, { create }) => reach(home, own, create) }, openings);
 }
 
 async function reach({ scope, durability }: Home, own: Opening, create: boolean): Promise<Reached> {

@@ -1,9 +1,9 @@
 /* Opens the collections of one call, for a member and for a client. None is created or written before all have passed their rehearsals. */
 import type { CollectionRehearsal } from "@holdfast/collection";
 import { applyReleases, tryReleases } from "@holdfast/collection/internal";
-import { cancellable } from "@holdfast/environment/internal";
+import { cancellable, defer } from "@holdfast/environment/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
-import { isInMigration, outsideBodies, type WatchedBodies } from "@holdfast/volume-node/light";
+import { isInMigration, outsideBodies } from "@holdfast/volume-node/light";
 import { type Accessors, openOver, type Opened, releaseOf, type Wanted } from "./handle.ts";
 import type { Opening } from "./options.ts";
 
@@ -11,7 +11,6 @@ import type { Opening } from "./options.ts";
 export interface Door {
   /** The handle on which the program makes its calls. */
   readonly owner: object;
-  readonly bodies: WatchedBodies;
   /** @throws `ERR_HOLDFAST_DATASET_UNKNOWN` for a missing collection that it does not create. */
   reach(own: Opening, options: { readonly create: boolean }): Promise<Reached>;
 }
@@ -27,7 +26,9 @@ export interface Reached {
 interface Calls {
   /** That of the last call that has succeeded. */
   last?: Opening;
-  /** Settles when all calls have ended. */
+  /** That of the call whose migrations may be running. */
+  running?: Opening | undefined;
+  /** Settles when all calls that have migrations have ended. */
   ended?: Promise<unknown>;
 }
 
@@ -37,22 +38,24 @@ const callsOfOwners: WeakMap<object, Map<string, Calls>> = new WeakMap();
 export function openAll(door: Door, openings: readonly Opening[]): Promise<Record<string, unknown>> {
   const byName = callsOfOwners.getOrInsertComputed(door.owner, () => new Map());
   const mayWrite = !isInMigration();
-  // An earlier call may be waiting for the migration or the validator that makes this one.
-  const mayWait = mayWrite && door.bodies.calling?.isConfined !== true;
   const wantedOf = async (own: Opening): Promise<Wanted> => {
     const calls = own.anyShape === true ? undefined : byName.get(own.name);
-    // Two rehearsals at once would give each record to the same function twice.
-    if (mayWait && calls?.ended !== undefined) await cancellable(calls.ended, own.signal, "the opening");
-    return { ...own, mayWrite, listing: own.isBare ? (calls?.last ?? own) : own };
+    // Two rehearsals at once would give each record to the same function twice. That function itself cannot wait for its call.
+    if (mayWrite && calls?.ended !== undefined) await cancellable(calls.ended, own.signal, "the opening");
+    const running = mayWrite ? undefined : calls?.running;
+    return { ...own, mayWrite, listing: own.isBare ? (running ?? calls?.last ?? own) : own };
   };
   const listing = openings.filter((own) => !own.isBare && own.anyShape !== true && own.dryRun !== true);
+  const migrating = listing.filter(({ migrations = [] }) => mayWrite && migrations.length > 0);
   const opening = outsideBodies(async () => {
     const wanted = await Promise.all(openings.map(wantedOf));
+    for (const own of migrating) byName.getOrInsert(own.name, {}).running = own;
+    using _ = defer(() => migrating.forEach(({ name }) => delete byName.get(name)?.running));
     const results = await (openings[0]?.dryRun === true ? tryAll(door, wanted) : applyAll(door, wanted));
     for (const own of listing) byName.getOrInsert(own.name, {}).last = own;
     return Object.fromEntries(openings.map(({ name }, at) => [name, results[at]]));
   });
-  for (const { name } of listing) {
+  for (const { name } of migrating) {
     const calls = byName.getOrInsert(name, {});
     calls.ended = Promise.allSettled([calls.ended, opening]).then(() => {});
   }

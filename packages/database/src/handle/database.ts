@@ -116,7 +116,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     const Indexes extends IndexDeclarations<Value> = IndexDeclarations<Value>,
   >(name: string, options?: CollectionOptions<Value, Indexes>): Promise<Collection<Value, Indexes>>;
   async collection(name: string, options?: CollectionOptions): Promise<unknown> {
-    return (await this.#open("collection()", ({ openingOf }) => [openingOf(name, options)]))[name];
+    return (await this.#open("collection", ({ openingOf }) => [openingOf(name, options)]))[name];
   }
 
   /** Rehearses the release of several collections, and writes nothing. */
@@ -134,7 +134,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     options?: CollectionsOptions & { readonly dryRun?: false | undefined },
   ): Promise<{ [Name in keyof All]: Collection<RecordOf<All[Name]>, IndexesOf<All[Name]>> }>;
   async collections(collections: object, options?: CollectionsOptions): Promise<unknown> {
-    return await this.#open("collections()", ({ openingsOf }) => openingsOf(collections, options));
+    return await this.#open("collections", ({ openingsOf }) => openingsOf(collections, options));
   }
 
   /** Opens a job queue, and creates it if it does not exist. */
@@ -336,9 +336,10 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
 
   #open(call: string, checking: Checking): Promise<Record<string, unknown>> {
     return this.#scope.call(async () => {
+      this.#checks?.unconfined(call);
       const code = await import("../collection/open-collection.ts");
       const openings = checking(code);
-      for (const own of openings) this.#checkNamed(call, own, 'encoding: "structured"');
+      for (const own of openings) this.#checkNamed(`${call}()`, own, 'encoding: "structured"');
       return await code.openCollections({ scope: this.#scope, durability: this.durability }, openings);
     });
   }

@@ -42,7 +42,7 @@ import {
   type Watcher,
   type WatchEvent,
 } from "@holdfast/item-store/internal";
-import { pendingCalls, refusalInMigration } from "@holdfast/volume-node/light";
+import { outsideMigration, pendingCalls, refusalInMigration } from "@holdfast/volume-node/light";
 import {
   changeOf,
   INCREMENT_OPTIONS,
@@ -381,9 +381,10 @@ export class Items<T = unknown> {
   async usage(options?: SignalOptions): Promise<DatasetUsage | undefined> {
     const signal = signalOf(options);
     const { scope, line, limit } = this.#parts;
-    return await scope.write(
-      async () => limit && (await line.afterWrites(() => limit.usage(signal), signal)),
-    );
+    const read = async (): Promise<DatasetUsage | undefined> =>
+      limit && (await line.afterWrites(() => limit.usage(signal), signal));
+    // It needs transactions on the ledger, but changes nothing that a program can read.
+    return await outsideMigration(() => scope.write(read));
   }
 
   /** Takes a named snapshot of the current state of this dataset. */

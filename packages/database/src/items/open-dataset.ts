@@ -16,7 +16,7 @@ import {
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { encodingOf } from "@holdfast/values";
 import type { VolumePort } from "@holdfast/volume-node/internal";
-import { CallChecks } from "@holdfast/volume-node/light";
+import { CallChecks, isInMigration } from "@holdfast/volume-node/light";
 import { DatasetEncoding } from "./dataset-encoding.ts";
 import { isLedgerName } from "../limits/ledger-name.ts";
 import { limitRequestOf, openLimit } from "../limits/open-limit.ts";
@@ -111,8 +111,9 @@ async function openParts(
   }: Omit<ItemsOptions, "encoding"> & { readonly properties?: DatasetProperties },
 ): Promise<DatasetParts> {
   const { shared } = scope;
+  const mayCreate = create && !isInMigration();
   const find = async (volume: VolumePort): Promise<DatasetIdentity> => {
-    const found = await (create ? openOrCreate(volume, name, properties) : volume.dataset(name));
+    const found = await (mayCreate ? openOrCreate(volume, name, properties) : volume.dataset(name));
     const { id, holdsCollection } = found;
     if (!holdsCollection) return { id, name };
     if (isCollection({ user: properties.user ?? {} })) return { id, name, kind: "records" };

@@ -12,7 +12,7 @@ import {
 } from "@holdfast/environment/internal";
 import type { AppendOptions, ObjectStore, OpenObject, PutOptions } from "@holdfast/object-store";
 import { WEIGHTS } from "@holdfast/item-store/internal";
-import { lastingStore, openStores } from "@holdfast/volume-node/light";
+import { isInMigration, lastingStore, openStores } from "@holdfast/volume-node/light";
 import { CallReporter, reportCalls } from "../calls/call-reporter.ts";
 import { closerOf, closeWithScope, steps } from "../handle/dropped.ts";
 import { ObjectWrites } from "./object-writes.ts";
@@ -76,7 +76,7 @@ export async function openObjects(
     openStores(
       scope.shared.lasting,
       name,
-      scope.isReadOnly ? { ...options, create: false } : options,
+      scope.isReadOnly || isInMigration() ? { ...options, create: false } : options,
       (work) => (volume, membership) => scope.shared.withRoom(volume, 0, () => work(volume, membership)),
     ),
   );

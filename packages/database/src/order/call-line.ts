@@ -10,7 +10,7 @@ import {
   unlessAborted,
 } from "@holdfast/environment/internal";
 import { type Bytes, type DatasetPort, WEIGHTS } from "@holdfast/item-store/internal";
-import { pendingCalls, RUNNING_CALLS_MAX } from "@holdfast/volume-node/light";
+import { pendingCalls, refusalInMigration, RUNNING_CALLS_MAX } from "@holdfast/volume-node/light";
 import { errorOfCall, optionalToAwait } from "../calls/call-errors.ts";
 import { Bodies } from "./bodies.ts";
 import { endingOf, type TouchedKeys, extentOf, type KeyBounds } from "./extents.ts";
@@ -162,7 +162,7 @@ export class CallLine {
    * @throws `ERR_HOLDFAST_COMMIT_QUEUE_FULL` at once, if those have reached their limit.
    */
   admit<R>(call: string, keysCount: number, begin: () => Promise<R>): Promise<R> {
-    const refusal = pendingCalls.errorOf(call, errorOfCall);
+    const refusal = refusalInMigration(call) ?? pendingCalls.errorOf(call, errorOfCall);
     if (refusal !== undefined) throw refusal;
     return pendingCalls.during(WEIGHTS.light + WEIGHTS.change * keysCount, begin());
   }

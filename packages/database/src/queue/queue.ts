@@ -53,7 +53,7 @@ import {
   TAIL_KEY,
   type NewJob,
 } from "@holdfast/job-queue/internal";
-import { CallChecks, outsideBodies } from "@holdfast/volume-node/light";
+import { CallChecks, outsideBodies, outsideMigration } from "@holdfast/volume-node/light";
 import { inBackground } from "../calls/background.ts";
 import { optionalToAwait, streamOfCall } from "../calls/call-errors.ts";
 import { CallReporter, reportCalls } from "../calls/call-reporter.ts";
@@ -257,7 +257,9 @@ export class Queue<Data = unknown, Result = unknown> {
   async counts(options?: SignalOptions): Promise<JobCounts> {
     const signal = signalOf(options);
     const read = (): Promise<readonly (string | undefined)[]> =>
-      this.#inner.transaction((transaction) => transaction.getMany(STATE_KEYS), { signal });
+      outsideMigration(() =>
+        this.#inner.transaction((transaction) => transaction.getMany(STATE_KEYS), { signal }),
+      );
     return countsOf(await this.#read(ALL_KEYS, read, signal));
   }
 

@@ -94,7 +94,7 @@ describe.each<[string, (folder: string) => Promise<Database>]>([
   });
 });
 
-test("a function adds no job, stores no object, takes no ids, and creates no collection", async () => {
+test("a function adds no job, stores no object, takes no ids, and creates nothing, but may count jobs", async () => {
   const db = await openHere(":memory:");
   await filled(db, 1);
   const [mail, files] = [await db.queue("mail", { independent: true }), await db.objects("files")];
@@ -110,9 +110,11 @@ test("a function adds no job, stores no object, takes no ids, and creates no col
     () => other.put("a", 1),
   ])
     await expect(run(write)).rejects.toMatchObject(REFUSED);
-  await expect(run(() => db.collection("new"))).rejects.toMatchObject({
-    cause: { code: "ERR_HOLDFAST_DATASET_UNKNOWN" },
-  });
+  for (const call of ["collection", "dataset", "queue", "objects"] as const)
+    await expect(run(() => (db[call] as (name: string) => Promise<unknown>)("new"))).rejects.toMatchObject({
+      cause: { code: expect.stringMatching(/_UNKNOWN$/) },
+    });
+  await run(() => Promise.all([mail.counts(), db.usage()]));
 
   expect([await mail.list("waiting", { limit: 1 }), await files.stat("a")]).toEqual([
     { jobs: [] },

@@ -1,9 +1,10 @@
 /* One release covers several collections, and a call without options has a list too. */
 import type { CollectionRehearsal } from "@holdfast/collection";
 import { newFolder } from "@holdfast/workplace";
-import { expect, expectTypeOf, test } from "vitest";
+import { expect, expectTypeOf, onTestFinished, test, vi } from "vitest";
 import * as z from "zod";
 import type { CollectionOptions } from "../../src/index.ts";
+import { Items } from "../../src/items/items.ts";
 import { openHere } from "../stage.ts";
 import type { Value } from "./model/schemas.ts";
 
@@ -93,9 +94,10 @@ test("a function may not read a collection that its release migrates, also after
 });
 
 test("a function may read a collection that an earlier release has migrated", async () => {
-  const { db, tool } = await shop();
-  await db.collections({ products: cents, customers: country });
-  const { migrations } = only(async () => ({ ...(await tool.products.get("tea")) }));
+  const { folder, db: earlier } = await shop();
+  await earlier.collections({ products: cents, customers: country });
+  const db = await openHere(folder);
+  const { migrations } = only(async () => ({ ...(await (await db.collection("products")).get("tea")) }));
 
   const { customers } = await db.collections({
     products: cents,
@@ -142,6 +144,34 @@ test("each handle has the type of its validator or its options, and its own inde
     db.collections({ users: { validator, indexes: { email: { fields: ["emial"] } } } }),
   ]).toBeFunction();
   expect(await db.datasets()).toEqual(["bills", "main", "notes", "users"]);
+});
+
+test("a request that opens a collection does not wait for the build of an index", async () => {
+  const { db } = await shop();
+  const [rehearsing, opened] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const scan = vi.spyOn(Items.prototype, "scan").mockImplementationOnce(async function* (
+    this: Items,
+    range: object,
+  ) {
+    rehearsing.resolve();
+    await opened.promise;
+    yield* this.scan(range);
+  } as never);
+  onTestFinished(() => scan.mockRestore());
+
+  const building = db.collection("products", { indexes: { price: { fields: ["price"] } } });
+  await rehearsing.promise;
+  const products = await db.collection("products").finally(opened.resolve);
+
+  expect([await products.count(), await (await building).by("price").count()]).toEqual([1, 1]);
+});
+
+test("the function of update that opens its collection is refused, and does not wait for ever", async () => {
+  const { db, tool } = await shop();
+
+  await expect(
+    tool.products.update("tea", async (tea) => (await db.collection("products"), tea)),
+  ).rejects.toMatchObject({ code: "mistake.transaction" });
 });
 
 test("a release without options does not sell 7 euros for 7 cents after a rollback", async () => {
