@@ -9,7 +9,7 @@ import { hash } from "node:crypto";
 import { KIB, type MaybePromise } from "@holdfast/environment/internal";
 import { compareTexts } from "./cell.ts";
 import type { Index } from "./definitions.ts";
-import type { Fetch, Shelf } from "./ports.ts";
+import type { Reread, Shelf } from "./ports.ts";
 
 /** The result for one record. */
 export interface KeptResult {
@@ -29,7 +29,7 @@ export interface Source {
 
 interface Batch {
   readonly lastKey: string;
-  readonly fetch: Fetch;
+  readonly reread: Reread;
 }
 
 const BATCH_BYTES = 960 * KIB;
@@ -92,7 +92,7 @@ export class KeptResults implements AsyncDisposable {
   }
 
   async #shelve(lastKey: string): Promise<void> {
-    this.#batches.push({ lastKey, fetch: await this.#shelf.keep(this.#last.subarray(0, this.#lastBytes)) });
+    this.#batches.push({ lastKey, reread: await this.#shelf.keep(this.#last.subarray(0, this.#lastBytes)) });
     this.#lastBytes = 0;
   }
 
@@ -100,7 +100,7 @@ export class KeptResults implements AsyncDisposable {
     const at = this.#batches.findIndex(({ lastKey }) => compareTexts(source.key, lastKey) <= 0);
     if (at === this.#loaded?.at) return undefined;
     const batch = this.#batches[at];
-    const found = batch === undefined ? this.#last.subarray(0, this.#lastBytes) : await batch.fetch();
+    const found = batch === undefined ? this.#last.subarray(0, this.#lastBytes) : await batch.reread();
     if (found === undefined) return "lost";
     const [bytes, starts] = [Buffer.from(found.buffer, found.byteOffset, found.length), new Map()];
     for (let start = 0; start < bytes.length;) {

@@ -126,12 +126,12 @@ export interface WriteAccess extends ReadAccess {
 }
 
 /** Gives back the bytes that a shelf has kept. Undefined if they were lost. */
-export type Fetch = () => Promise<Uint8Array | undefined>;
+export type Reread = () => Promise<Uint8Array | undefined>;
 
 /** Keeps the results of a rehearsal outside the heap, until it is closed or its process ends. It takes nothing before its first use. */
 export interface Shelf {
   /** The caller may change `bytes` once this has resolved. */
-  keep(bytes: Uint8Array): Promise<Fetch>;
+  keep(bytes: Uint8Array): Promise<Reread>;
   /** It may be called again. */
   close(): Promise<void>;
 }

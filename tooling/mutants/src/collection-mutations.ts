@@ -186,8 +186,8 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: `${SOURCES}/migrations.ts`,
-        text: "return stored.bytes.length;",
-        replacement: "bytes = stored.bytes;",
+        text: "if (bytes.length === 0) return 0;",
+        replacement: "if (bytes.length === 0) bytes = stored.bytes;",
       },
     ],
   },

@@ -62,7 +62,7 @@ export function itemShelf(items: ShelfItems): Shelf {
     for (let from = first; from < end; from += PIECES_COUNT)
       yield Array.from({ length: Math.min(PIECES_COUNT, end - from) }, (_, at) => `${prefix}${from + at}`);
   }
-  const fetch = async (first: number, end: number): Promise<Uint8Array | undefined> => {
+  const reread = async (first: number, end: number): Promise<Uint8Array | undefined> => {
     const pieces = (await Array.fromAsync(keysIn(first, end), (keys) => items.getMany(keys))).flat();
     return pieces.every((piece) => piece !== undefined) ? Buffer.concat(pieces) : undefined;
   };
@@ -73,7 +73,7 @@ export function itemShelf(items: ShelfItems): Shelf {
       let start = 0;
       for (const keys of keysIn(first, count))
         await items.put(keys.map((key) => ({ key, value: bytes.subarray(start, (start += PIECE_BYTES)) })));
-      return fetch.bind(undefined, first, count);
+      return reread.bind(undefined, first, count);
     },
     async close() {
       if (isClosed || count === 0) return;

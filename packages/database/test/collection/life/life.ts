@@ -295,7 +295,7 @@ export class Life {
     await watcher.ready;
     const outcome = await call().catch((error: unknown): Outcome => ({ code: codeOf(error) }));
     if (outcome.isPaused) return outcome;
-    const expected = await this.#follow(play.release, outcome, play.manner);
+    const expected = await this.#follow(outcome, play);
     await this.#followOthers(outcome, play);
     const [lastKey, written]: [string, string[]] = [await this.#mark(), []];
     for await (const { key } of watcher) {
@@ -309,7 +309,8 @@ export class Life {
   }
 
   /** Brings the oracle to the end of a pass, and returns the keys that the pass must have written. */
-  async #follow(release: Release, outcome: Outcome, { stopsAt, isKilled }: Manner): Promise<string[]> {
+  async #follow(outcome: Outcome, { release, manner, earlier }: Play): Promise<string[]> {
+    const { stopsAt, isKilled } = manner;
     // Only what has happened since the rehearsal can be in the way.
     const late = this.oracle.refusalOfStart(release);
     const stop = stopsAt === undefined ? undefined : isKilled ? "SIGKILL" : "ERR_HOLDFAST_CANCELLED";
@@ -323,9 +324,11 @@ export class Life {
     }
     const reached =
       (await this.#things.positions()).get(this.oracle.pending(release).at(-1)?.name ?? "") ?? "";
+    const hasBegun =
+      reached !== "" || earlier.some((other) => other.oracle.pending(other.release).length > 0);
     if (late !== undefined)
       this.#same("a pass that meets a spoiled record", outcome, {
-        code: reached === "" ? late.code : "ERR_HOLDFAST_MIGRATION_STOPPED",
+        code: hasBegun ? "ERR_HOLDFAST_MIGRATION_STOPPED" : late.code,
       });
     return this.oracle.migrate(release, reached);
   }

@@ -20,7 +20,8 @@ export async function liveRandomly(
   for (let count = 0; count < startsCount; count += 1) {
     const release = tried.length > 0 && choices.below(8) === 0 ? choices.one(tried) : callOf(life, choices);
     tried.push(release);
-    await life.start(release, { peer: choices.below(2), ...mannerOf(life, choices, { release, hasKills }) });
+    const peer = choices.below(2);
+    await life.start(release, { peer, ...mannerOf(life, choices, { release, hasKills, peer }) });
     if (choices.below(5) === 0) await life.startBare(choices.below(2));
     await useHandles(life, choices);
     if (choices.below(3) === 0) await life.mend();
@@ -48,7 +49,7 @@ async function useHandles(life: Life, choices: Choices): Promise<void> {
 function mannerOf(
   life: Life,
   choices: Choices,
-  { release, hasKills }: { release: Release; hasKills: boolean },
+  { release, hasKills, peer }: { release: Release; hasKills: boolean; peer: number },
 ): Manner {
   const kind = choices.below(10);
   if (kind === 0) return { dryRun: true };
@@ -62,7 +63,8 @@ function mannerOf(
     () => useHandles(life, choices),
     () => useHandles(life, choices),
     () => life.spoil(),
-    () => life.start(choices.one([release, longer]), { peer: choices.below(2) }),
+    // In the same process, the rival would wait for the paused call.
+    () => life.start(choices.one([release, longer]), { peer: 1 - peer }),
   ]);
   return { meanwhile };
 }
