@@ -46,6 +46,7 @@ interface Run {
   readonly readKeys: Map<Dataset, Set<string>>;
   keptBytes: number;
   hasWritten: boolean;
+  refusal?: unknown;
 }
 
 /** One open transaction. */
@@ -134,7 +135,7 @@ export class ServedTransaction {
   }
 
   closeScans(marks: readonly CursorMark[]): void {
-    this.#present().cursors.close(marks);
+    this.#begun().cursors.close(marks);
   }
 
   async count(dataset: Dataset, options: ScanOptions): Promise<number> {
@@ -159,8 +160,8 @@ export class ServedTransaction {
     try {
       write(run, changes);
     } catch (error) {
-      // The write failed after it may have applied some of the changes, so the whole transaction fails.
-      this.#fail(error);
+      // Some of the changes may be applied, so this execution of the body can only fail, as after a refused commit.
+      run.refusal = error;
       throw error;
     }
   }
@@ -191,10 +192,11 @@ export class ServedTransaction {
   }
 
   #end(settle: (run: Run) => void): Promise<boolean> {
-    const run = this.#present();
+    const run = this.#begun();
     this.#step = Promise.withResolvers();
     this.#endRun();
-    settle(run);
+    if (run.refusal === undefined) settle(run);
+    else run.body.reject(run.refusal);
     return this.#step.promise;
   }
 
@@ -225,6 +227,12 @@ export class ServedTransaction {
   }
 
   #present(): Run {
+    const run = this.#begun();
+    if (run.refusal !== undefined) throw run.refusal;
+    return run;
+  }
+
+  #begun(): Run {
     if (this.#run === undefined) throw this.#failure ?? new TypeError("the transaction has ended");
     return this.#run;
   }
