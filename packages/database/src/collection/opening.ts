@@ -1,8 +1,8 @@
 /* Opens the collections of one call, for a member and for a client. None is created or written before all have passed their rehearsals. */
 import type { CollectionRehearsal } from "@holdfast/collection";
 import { applyReleases, tryReleases } from "@holdfast/collection/internal";
-import { cancellable, defer } from "@holdfast/environment/internal";
-import { unlessCode } from "@holdfast/platform-node/internal";
+import { cancellable, defer, warnProgrammer } from "@holdfast/environment/internal";
+import { backgroundClock, unlessCode } from "@holdfast/platform-node/internal";
 import { isInMigration, outsideBodies } from "@holdfast/volume-node/light";
 import { type Accessors, openOver, type Opened, releaseOf, type Wanted } from "./handle.ts";
 import type { Opening } from "./options.ts";
@@ -32,6 +32,9 @@ interface Calls {
   ended?: Promise<unknown>;
 }
 
+/** A call that has waited this long for the migrations of an earlier one says so. */
+const WARNING_MS = 10_000;
+
 const callsOfOwners: WeakMap<object, Map<string, Calls>> = new WeakMap();
 
 /** Resolves with the handle of each collection, or with its rehearsal in a dry run, by its name. */
@@ -41,7 +44,7 @@ export function openAll(door: Door, openings: readonly Opening[]): Promise<Recor
   const wantedOf = async (own: Opening): Promise<Wanted> => {
     const calls = own.anyShape === true ? undefined : byName.get(own.name);
     // Two rehearsals at once would give each record to the same function twice. That function itself cannot wait for its call.
-    if (mayWrite && calls?.ended !== undefined) await cancellable(calls.ended, own.signal, "the opening");
+    if (mayWrite && calls?.ended !== undefined) await afterEarlier(calls.ended, own);
     const running = mayWrite ? undefined : calls?.running;
     return { ...own, mayWrite, listing: own.isBare ? (running ?? calls?.last ?? own) : own };
   };
@@ -60,6 +63,14 @@ export function openAll(door: Door, openings: readonly Opening[]): Promise<Recor
     calls.ended = Promise.allSettled([calls.ended, opening]).then(() => {});
   }
   return opening;
+}
+
+async function afterEarlier(ended: Promise<unknown>, { name, signal }: Opening): Promise<void> {
+  const message = `the opening of "${name}" has waited for 10 s, because an earlier call of this process still migrates that collection. If a function of those migrations waits for this opening, neither ends: pass anyShape: true here`;
+  using _ = defer(
+    backgroundClock.at(backgroundClock.now() + WARNING_MS, () => warnProgrammer("collection.waits", message)),
+  );
+  await cancellable(ended, signal, "the opening");
 }
 
 async function tryAll(door: Door, all: readonly Wanted[]): Promise<CollectionRehearsal[]> {

@@ -170,6 +170,39 @@ test("two requests that open a collection at once do not give its function each 
   expect(options.migrations[0]?.change).toHaveBeenCalledTimes(12);
 });
 
+test(
+  "a function that waits for another opening of its collection does not hang in silence",
+  { tags: "long" },
+  async () => {
+    const db = await openHere(":memory:");
+    await filled(db, 1);
+    const [warned, running, stop] = [
+      Promise.withResolvers<Error>(),
+      Promise.withResolvers(),
+      new AbortController(),
+    ];
+    const onWarning = (warning: Error): void => {
+      if (Reflect.get(warning, "code") === "collection.waits") warned.resolve(warning);
+    };
+    process.on("warning", onWarning);
+    onTestFinished(() => void process.off("warning", onWarning));
+    const other = running.promise.then(() => db.collection("things", { signal: stop.signal }));
+
+    const releasing = db.collection("things", {
+      migrations: only(async (thing) => {
+        running.resolve(undefined);
+        await Promise.allSettled([other]);
+        return thing;
+      }),
+    });
+
+    expect((await warned.promise).message).toMatch(/"things" has waited.*anyShape/);
+    stop.abort();
+    await expect(other).rejects.toMatchObject({ code: "ERR_HOLDFAST_CANCELLED" });
+    expect(await (await releasing).count()).toBe(1);
+  },
+);
+
 test("a duplicate among the results of a function with state is found without a second run", async () => {
   const db = await openHere(":memory:");
   await filled(db, 5);
