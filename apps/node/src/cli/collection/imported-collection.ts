@@ -52,9 +52,6 @@ export interface ExportLine {
 /** The number of records that are sampled at each end of an index to learn its types. An index sorts by type first. */
 const SAMPLE_COUNT = 2;
 
-const UNDESCRIBED =
-  "the source lists no indexes or migrations, so each migration of your program will run on these records: if they have passed some, import them into a new collection with --migrated NAMES";
-
 /** Handles a collection's indexes and its records of migrations during one `holdfast import`. */
 export class ImportedCollection {
   /** Remarks that the import prints with its result. */
@@ -73,8 +70,6 @@ export class ImportedCollection {
   #passed: PassedMigrations | undefined;
   /** True if the export that is being read names the migrations in each line. Those of 0.7 and earlier do not. */
   #isEachNamed = false;
-  /** True if lines were taken before any description, as records that have passed no migration. */
-  #hasUndescribed = false;
   /** True once the collection has the migrations of `--migrated`. */
   #hasStated = false;
   /** True once an import of only the records has compared their migrations with those of the collection. */
@@ -100,7 +95,6 @@ export class ImportedCollection {
     const isUnchecked = this.#command.isDryRun && this.#hasIndexes;
     return [
       ...this.#warnings,
-      ...(this.#hasUndescribed && this.#passed === undefined ? [UNDESCRIBED] : []),
       ...(this.#fit?.warnings ?? []),
       ...(isUnchecked ? ["a dry run does not check whether the records are unique, and can be indexed"] : []),
     ];
@@ -131,13 +125,12 @@ export class ImportedCollection {
   checkLine({ where, key, migrated, isFirst }: ExportLine): Promise<void> | undefined {
     if (this.#command.isRecordsOnly) return this.#isCompared ? undefined : this.#warnOfLacking(migrated);
     if (isFirst) this.#isEachNamed = migrated !== undefined && this.#stated === undefined;
-    if (this.#passed === undefined) {
-      if (migrated !== undefined && migrated[0] > 0)
-        throw new UsageError(
-          `${where}: the record has passed ${passedText(migrated)}, but the first line of its export is missing, which lists the migrations: keep that line first, or add ${flagFor(migrated)}`,
-        );
-      return this.#hasUndescribed ? undefined : this.#checkUndescribed(where);
-    }
+    if (this.#passed === undefined)
+      throw new UsageError(
+        migrated !== undefined && migrated[0] > 0
+          ? `${where}: the record has passed ${passedText(migrated)}, but the first line of its export is missing, which lists the migrations: keep that line first, or add ${flagFor(migrated)}`
+          : `${where}: the source does not say which migrations its records have passed, so they could pass one twice or never: keep the first line of a collection's export first, or name them in --migrated. Add --records-only if they have passed exactly those of "${this.#command.dataset}", which are none in a new collection`,
+      );
     if (migrated === undefined ? !this.#isEachNamed : this.#passed.agrees(key, migrated)) return undefined;
     const own = migrated ? `has passed ${passedText(migrated)}` : "names no migration that it has passed";
     const [source, remedy] =
@@ -171,10 +164,6 @@ export class ImportedCollection {
       );
     await checkIncluded(this.#access, indexes);
     this.#fit?.trust(indexes.flatMap(({ fields, where = {} }) => [...fields, ...Object.keys(where)]));
-    if (this.#hasUndescribed && this.#passed === undefined && migrations.size > 0)
-      throw new UsageError(
-        `${where} lists migrations, but the lines before it were taken as records that have passed none: put this line first, and import into a new collection`,
-      );
     const hadRecords = await this.#adopt(migrations, where);
     this.#passed = new PassedMigrations(
       Array.from(migrations, ([name, own]) => [name, { ...own, after: own.after && recordKeyOf(own.after) }]),
@@ -196,26 +185,14 @@ export class ImportedCollection {
     );
   }
 
-  async #ownMigrations(): Promise<readonly string[]> {
-    return (await this.#store?.read((items) => compareMigrations(items, new Map())))?.surplus ?? [];
-  }
-
   async #warnOfLacking([, last]: Migrated = [0]): Promise<void> {
     this.#isCompared = true;
-    if (last === undefined || this.#stated !== undefined || (await this.#ownMigrations()).includes(last))
-      return;
+    if (last === undefined || this.#stated !== undefined) return;
+    const own = await this.#store?.read((items) => compareMigrations(items, new Map()));
+    if (own?.surplus.includes(last) === true) return;
     this.#warnings.add(
       `the records have passed the migration "${last}", but "${this.#command.dataset}" has not, so a program that lists it runs it again: to avoid that, import them into a new collection, and add --migrated NAMES`,
     );
-  }
-
-  async #checkUndescribed(where: string): Promise<void> {
-    const [name] = await this.#ownMigrations();
-    if (name !== undefined)
-      throw new UsageError(
-        `${where}: the source does not say that its records have passed the migration "${name}" of "${this.#command.dataset}": keep the first line of an export first, or add --records-only if they have passed all of its migrations. If they have not, import them into a new collection`,
-      );
-    this.#hasUndescribed = true;
   }
 
   /** Resolves with true if the collection has records, and so keeps its own migrations. */

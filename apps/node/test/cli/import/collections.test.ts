@@ -224,11 +224,10 @@ test("an older export does not mix euros with cents, also without its first line
   await shop.products.delete("rug");
 
   for (const flags of ["--dry-run", "--skip-invalid", "--replace"])
-    for (const source of [stdout, stdout.slice(stdout.indexOf("\n") + 1)])
-      expect(await shop.load(source, `--collection products ${flags}`)).toMatchObject({
-        code: 2,
-        stderr: expect.stringContaining('the migration "cents"'),
-      });
+    expect([
+      await shop.load(stdout, `--collection products ${flags}`),
+      await shop.load(stdout.slice(stdout.indexOf("\n") + 1), `--collection products ${flags}`),
+    ]).toMatchObject([refusal('the migration "cents"'), refusal("does not say which migrations")]);
   expect(await shop.prices("products")).toEqual([700]);
 
   await shop.load(stdout, "--collection old");
@@ -327,13 +326,13 @@ test("concatenated files do not put euros among cents, or cents among euros", LO
     refusal(
       'line 2: the record has passed the migration "cents", but the export before it says no migration',
     ),
-    refusal("line 2 lists migrations"),
+    refusal("line 1: the source does not say which migrations"),
     QUIET,
   ]);
   expect(await Array.fromAsync(["one", "two", "three", "four"], (name) => shop.prices(name))).toEqual([
     [700],
     [700],
-    [900],
+    [],
     [700, 900],
   ]);
 });
@@ -378,7 +377,15 @@ test("the lines of an export of 0.7, which name no migrations, keep their cents"
     await shop.load(rug, "--collection whole"),
     await shop.load(rug, "--collection whole --records-only"),
     await shop.load(rug + lamp, "--collection sorted"),
-  ]).toMatchObject([QUIET, QUIET, refusal("--records-only"), { code: 0 }, refusal("put this line first")]);
+    await shop.load(rug, "--collection filtered"),
+  ]).toMatchObject([
+    QUIET,
+    QUIET,
+    refusal("--records-only"),
+    { code: 0 },
+    refusal("first line"),
+    refusal("--migrated"),
+  ]);
   expect([await shop.prices("whole"), await shop.prices("part")]).toEqual([[700, 900], [900]]);
 });
 
@@ -457,20 +464,25 @@ test("a description is checked like a declaration", LONG, async () => {
   expect((await shop.run("export - --collection copy")).stdout).toBe("");
 });
 
-test("an import says once if indexes and migrations are not restored", LONG, async () => {
-  await using shop = await shopNamed("lacking");
+test(
+  "an import warns that a plain dataset gets no indexes, and refuses lines that do not say their migrations",
+  LONG,
+  async () => {
+    await using shop = await shopNamed("lacking");
 
-  const [plain, old] = [
-    await shop.load(lineWith({}), "--quiet"),
-    await shop.load('{"key":"a","value":"{}"}\n{"key":"b","value":"{}"}\n', "--collection copy"),
-  ];
+    const [plain, old] = [
+      await shop.load(lineWith({}), "--quiet"),
+      await shop.load('{"key":"a","value":"{}"}\n{"key":"b","value":"{}"}\n', "--collection copy"),
+    ];
 
-  expect(plain).toMatchObject({
-    code: 0,
-    stderr: expect.stringMatching(/^.*--collection NAME restores them\n$/),
-  });
-  expect(old).toMatchObject({ code: 0, stderr: expect.stringMatching(/^.*no indexes or migrations.*\n$/) });
-});
+    expect(plain).toMatchObject({
+      code: 0,
+      stderr: expect.stringMatching(/^.*--collection NAME restores them\n$/),
+    });
+    expect(old).toMatchObject({ code: 2, stderr: expect.stringMatching(/which migrations.*--records-only/) });
+    expect((await shop.run("export - --collection copy")).stdout).toBe("");
+  },
+);
 
 test("a dry run accepts a collection that the import would create, and creates nothing", LONG, async () => {
   await using shop = await shopNamed("dry");

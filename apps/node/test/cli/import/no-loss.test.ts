@@ -193,7 +193,7 @@ test.each(['key,value\na,"{""n"":""5""}"\n', String.raw`{"key":"a","value":"{\"n
     await target.db.collection("things", { indexes: { n: { fields: ["n"] } } });
 
     expect(await target.load(source)).toMatchObject(refusal(/add --types n=number/));
-    expect((await target.load(source, "--types n=number")).code).toBe(0);
+    expect((await target.load(source, "--types n=number --records-only")).code).toBe(0);
     expect(await target.stored()).toEqual({ a: { n: 5 } });
   },
 );
