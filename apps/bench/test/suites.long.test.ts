@@ -165,7 +165,11 @@ const PEERS: Readonly<Record<SuiteName, readonly string[]>> = {
   light: hasRedis() ? ["Redis, fsync always"] : [],
   relaxed: hasRedis() ? ["Redis, fsync everysec"] : [],
   contention: ["separate prefixes", ...(hasRedis() ? ["Redis WATCH, fsync always"] : [])],
-  queue: hasRedis() ? ["BullMQ, fsync always"] : [],
+  queue: [
+    ...(hasRedis() ? ["BullMQ, fsync always"] : []),
+    "SQLite with an outbox table",
+    "a put in place of the job",
+  ],
   backlog: ["a short queue"],
   kept: ["10 kept"],
   cache: hasNginx() ? ["nginx"] : [],

@@ -1,6 +1,6 @@
 /*
- * Jobs a second beside BullMQ. A job is added, taken and ended, and its handler does nothing but add the next one. In the last rows the
- * handler returns a result instead, which is kept, and which another process awaits.
+ * Jobs a second beside BullMQ. A job is added, taken and ended, and its handler does nothing but add the next one. In later rows the
+ * handler returns a result instead, which is kept, and which another process awaits. The last rows are those of outbox.ts.
  */
 import { Queue } from "bullmq";
 import { type Database, open } from "holdfast";
@@ -12,6 +12,7 @@ import type { QueueSizes } from "../sizes.ts";
 import { ourCaller, resultRate, theirCaller } from "./awaited.ts";
 import { type Backlog, type Crew, fillOurs, portions, rate } from "./backlog.ts";
 import { DATA, KEPT_COUNT } from "./orders.ts";
+import { outboxRows } from "./outbox.ts";
 
 const BULLMQ = "BullMQ, fsync always";
 
@@ -42,7 +43,8 @@ export function measureQueue(sizes: QueueSizes, runs: number): Promise<readonly 
           const rows: Row[] = [];
           for (const waitingCount of sizes.waitingCounts)
             rows.push(...(await rowsOf({ db, children, redisSocket }, { ...sizes, waitingCount, runs })));
-          return [...rows, ...(await awaitedRows({ db, children, redisSocket }, { ...sizes, runs }))];
+          rows.push(...(await awaitedRows({ db, children, redisSocket }, { ...sizes, runs })));
+          return [...rows, ...(await outboxRows(db, children, { ...sizes, runs }))];
         } finally {
           await db.close();
         }
