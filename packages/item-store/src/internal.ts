@@ -142,7 +142,13 @@ export { checkAwaited, type FieldPath, isThenable, placeOf } from "./values/slip
 export { type JournalGap, type SalvagedJournal, salvageJournal } from "./damage/salvage-journal.ts";
 export type * from "./values/item-calls.ts";
 export * from "./handles/call-procedure.ts";
-export type { ProcedureItems, ProcedureResult, TextItem, TextReads } from "./ports/procedure.ts";
+export type {
+  EnclosedCall,
+  ProcedureItems,
+  ProcedureResult,
+  TextItem,
+  TextReads,
+} from "./ports/procedure.ts";
 export type { Waker } from "./routing/wakes.ts";
 export * from "./ports/lane-frames.ts";
 export * from "./handles/lane-writes.ts";

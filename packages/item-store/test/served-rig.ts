@@ -3,11 +3,22 @@ import { makeAborter } from "@holdfast/environment/internal";
 import {
   type ItemStoreOptions,
   type ItemStoreServer,
+  type OperateRequest,
   type OperationCaller,
   type OperationExecutor,
+  DatasetKeys,
+  type ProcedureItems,
+  runAttempts,
   SLOT_RANGE,
+  type TransactionAttempt,
 } from "../src/internal.ts";
 import { fromText, key, type Member, openMember, Server, text } from "./world.ts";
+
+/** Counts the requests in the item "n". */
+async function enclosedProcedure(items: ProcedureItems, requests: readonly string[]): Promise<boolean> {
+  items.put("n", String(Number((await items.getMany(["n"]))[0] ?? 0) + requests.length));
+  return true;
+}
 
 /** Two members. `host` executes what `guest` ships. */
 export class ServedRig {
@@ -26,6 +37,8 @@ export class ServedRig {
   };
   hostTerm = 1n;
   confirmCount = 0;
+  /** What the host sees of a request. */
+  receive: (request: OperateRequest) => OperateRequest = (request) => request;
 
   constructor(limits: Partial<ItemStoreOptions> = {}) {
     const offered = Promise.withResolvers<OperationExecutor>();
@@ -35,13 +48,16 @@ export class ServedRig {
       isServedHere: () => false,
       offer: (executor) => offered.resolve(executor),
       operate: async (request) => ({
-        ...(await (await this.executor).execute(request, this.caller, request)),
+        ...(await (await this.executor).execute(this.receive(request), this.caller, request)),
         served: [],
         parts: [],
       }),
     };
-    this.host = openMember(this.server, 1n, { ...limits, ports: { server, term: () => this.hostTerm } });
-    this.guest = openMember(this.server, 2n, { ...limits, ports: { server } });
+    this.host = openMember(this.server, 1n, {
+      ...limits,
+      ports: { server, enclosedProcedure, term: () => this.hostTerm },
+    });
+    this.guest = openMember(this.server, 2n, { ...limits, ports: { server, enclosedProcedure } });
   }
 
   put(value: string, { store }: Member = this.guest): Promise<void> {
@@ -101,4 +117,18 @@ export async function readBehindShippedWrite(): Promise<string | undefined> {
   check.pass();
   await put;
   return fromText(await read);
+}
+
+/** The write of a transaction and that of its enclosed request, after a server that does not know such requests. */
+export async function enclosedAtEarlierServer(): Promise<string> {
+  const rig = new ServedRig();
+  const { store } = rig.guest;
+  const counter = new DatasetKeys(1n).key("n");
+  rig.receive = (request) => ({ ...request, enclosed: undefined });
+  const run = async ({ inner }: TransactionAttempt): Promise<void> => {
+    inner.put(key("k"), text("order"));
+    inner.enclose?.({ key: counter, value: text("add") });
+  };
+  await runAttempts(store, run, undefined);
+  return `${fromText(await store.get(key("k")))} ${fromText(await store.get(counter))}`;
 }

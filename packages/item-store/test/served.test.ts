@@ -23,6 +23,12 @@ const RULES = [
     "checksWithoutLease",
     2,
   ],
+  [
+    "a server that skips enclosed requests does not commit a transaction without them (D51)",
+    "enclosed-not-skipped",
+    "enclosedAtEarlierServer",
+    "order 1",
+  ],
 ] as const;
 
 const original = { ...rigs };

@@ -1,4 +1,4 @@
-/* How jobs enter a queue, and how programs change them. The same code runs at the server and within the transaction of a user. */
+/* How jobs enter a queue, and how programs change them. The server runs this code, and a transaction forecasts its results with it. */
 import { encodeJson } from "@holdfast/environment/internal";
 import type { ProcedureItems, TextReads } from "@holdfast/item-store/internal";
 import { Events } from "./events.ts";
@@ -106,7 +106,7 @@ export class Changes {
   readonly #lines: Lines;
   readonly #retention: Retention;
   readonly #events: Events;
-  /** Jobs that are yet to be enqueued. That is done last, because all producers conflict on the tail record. */
+  /** Jobs that are yet to be enqueued. That is done last, so that a forecast needs no state record. */
   #unplaced: Successor[] = [];
 
   constructor(items: ProcedureItems, states: States = new States(items)) {

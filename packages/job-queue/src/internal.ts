@@ -1,6 +1,7 @@
 /* For the packages of this repository: the documented names and all others. Any release may change the others. */
 export * from "./ask-queue.ts";
 export * from "./changes.ts";
+export * from "./enclosed.ts";
 export { INTERRUPTED, type Outcome } from "./endings.ts";
 export { decodedEvent, type EventBatch, type JobEvent, type StoredEvent } from "./events.ts";
 export type { Sighting, Sightings } from "./follow.ts";

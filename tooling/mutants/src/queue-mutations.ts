@@ -26,6 +26,25 @@ export const QUEUE_MUTATIONS: readonly Mutation[] = [
     ],
   },
   {
+    rule: "enclosed-in-commit",
+    omission: "the server commits a transaction without the writes of its enclosed requests",
+    edits: [
+      { file: `${STORE}/served/executor.ts`, text: "writes.concat(more.writes)", replacement: "writes" },
+    ],
+  },
+  {
+    rule: "enclosed-validated",
+    omission: "a round commits the writes of enclosed requests whatever has become of their reads",
+    edits: [{ file: `${STORE}/served/executor.ts`, text: "reads.concat(more.reads)", replacement: "reads" }],
+  },
+  {
+    rule: "enclosed-not-skipped",
+    omission: "nothing stops a server that does not know enclosed requests",
+    edits: [
+      { file: `${STORE}/routing/shipping.ts`, text: "enclosed?.[0] === undefined", replacement: "true" },
+    ],
+  },
+  {
     rule: "writes-wake",
     omission: "the server wakes no member, whatever is written",
     edits: [

@@ -67,9 +67,7 @@ export const SERVED_MUTATIONS: readonly Mutation[] = [
   {
     rule: "shipped-reads-validated",
     omission: "the server trusts its tentative values instead of validating a transaction under its locks",
-    edits: [
-      { file: `${SERVED}/rounds.ts`, text: "isValid && overtakenAt === undefined", replacement: "true" },
-    ],
+    edits: [{ file: `${SERVED}/rounds.ts`, text: "changed === undefined", replacement: "true" }],
   },
   {
     rule: "shipped-reads-need-lease",

@@ -456,7 +456,7 @@ describe("item-store", async () => {
     FrameReader callBytes decodeRequest decodeVerdicts encodeAnswer encodeRequest encodeVerdicts verdictsFor writeByLane
     areSnapshotsAllowed isTemporarySnapshot temporarySnapshotName
     Expectation expectationOf getterOf hasHiddenFields isPlain isThenable encodeUserJson kindOf parseJson placeOf
-    checkStep incrementTogether callProcedure mayWrite procedureItemsOf textReadsOf
+    checkStep incrementTogether callProcedure mayWrite textReadsOf
     plausibleKeysOf openEntry cutsOfEntry keysOfRun runOf familyNameOf familyOf isPermanent shippedBytes isShippable isFolderBatch
     Shortage hullOf keyName hasUserKeyAt userKeyAt userKeyLength
     isCopySnapshot isUnreadableJournal DecodedWatcher isCollection takeReadView

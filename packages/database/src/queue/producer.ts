@@ -14,8 +14,6 @@ import {
   HEAD_KEY,
   headOf,
   idOf,
-  LATER_KEY,
-  type NewJob,
   type Schedule,
   scheduleKey,
   TAIL_KEY,
@@ -25,7 +23,7 @@ import { nodeClock } from "@holdfast/platform-node";
 import { SHORTAGES } from "../opening/errors.ts";
 import { WriteQueues } from "../order/call-line.ts";
 import type { ItemsParts } from "../transactions/transaction-types.ts";
-import { keysOfJob } from "./job-keys.ts";
+import { keysOfChange } from "./job-keys.ts";
 import { askOf } from "./requests.ts";
 import { itemsWithinCall } from "./within-call.ts";
 
@@ -62,20 +60,17 @@ export class Producer {
     this.#parts = parts;
   }
 
-  /** Resolves when the job is stored; with false if its id is taken. */
-  add(job: NewJob, signal: AbortSignal | undefined): Promise<boolean> {
-    const keys = [job.isDelayed === true ? LATER_KEY : TAIL_KEY, ...keysOfJob(job.id)];
-    return this.#enter(this.#adding, keys, { add: job }, signal);
-  }
-
-  /** Resolves with false if there is no such job. */
-  change(change: Change, signal: AbortSignal | undefined): Promise<boolean> {
-    const keys = [
-      HEAD_KEY,
-      ...keysOfJob(idOf(change)),
-      ...("retry" in change || "promote" in change ? [TAIL_KEY] : []),
-    ];
-    return this.#enter(dataTextOf(change) === undefined ? this.#others : this.#adding, keys, change, signal);
+  /** Resolves when the change is stored; with false if it had no effect, as when the id of a new job is taken. */
+  change(step: Change, signal: AbortSignal | undefined): Promise<boolean> {
+    const { scope, line } = this.#parts;
+    const text = dataTextOf(step);
+    const queues = text === undefined ? this.#others : this.#adding;
+    // The cast is safe, because the result comes from `#commit`.
+    return scope.call(
+      () =>
+        line.write(keysOfChange(step), queues, { step, sizeBytes: sizeOf(step), signal }) as Promise<boolean>,
+      WEIGHTS.light + WEIGHTS.character * (text?.length ?? 0),
+    );
   }
 
   /** Stores a schedule. The call is also ordered on the tail key, because a change of timing may add the job of a due tick. */
@@ -94,21 +89,6 @@ export class Producer {
     }
     await Promise.allSettled(answers.values());
     return [...answers.values()];
-  }
-
-  #enter(
-    queues: WriteQueues<Change>,
-    keys: readonly string[],
-    step: Change,
-    signal: AbortSignal | undefined,
-  ): Promise<boolean> {
-    const { scope, line } = this.#parts;
-    const weight = WEIGHTS.light + WEIGHTS.character * (dataTextOf(step)?.length ?? 0);
-    // The cast is safe, because the result comes from `#commit`.
-    return scope.call(
-      () => line.write(keys, queues, { step, sizeBytes: sizeOf(step), signal }) as Promise<boolean>,
-      weight,
-    );
   }
 
   #commit(changes: readonly Change[]): Promise<readonly boolean[]> {

@@ -424,7 +424,7 @@ export class Queue<Data = unknown, Result = unknown> {
 
   /** @internal */
   [JOIN](joining: Joining): QueueTransaction<Data> {
-    const within = { transaction: this.#items[JOIN](joining), later: joining.later, queue: this.#parts };
+    const within = { joining, transaction: this.#items[JOIN](joining), parts: this.#parts };
     return {
       add: (data, options, ...more: readonly unknown[]) => {
         if (more.length > 0) throw new TypeError(NO_NAME);
@@ -435,7 +435,7 @@ export class Queue<Data = unknown, Result = unknown> {
       },
       remove: (id) => {
         checkJobId("id", id);
-        return changeWithin(within, { remove: id });
+        return optionalToAwait(changeWithin(within, { remove: id }));
       },
     };
   }
@@ -445,7 +445,7 @@ export class Queue<Data = unknown, Result = unknown> {
     checkLive(signal, "adding the job");
     if (transaction !== undefined) return transaction.in(this).add(data, own);
     const job = this.#newJob(data, own);
-    return this.#producer.add(job, signal).then((isNew) => ({ id: job.id, isNew }));
+    return this.#producer.change({ add: job }, signal).then((isNew) => ({ id: job.id, isNew }));
   }
 
   #newJob(data: Data, options: JobOptions): NewJob {

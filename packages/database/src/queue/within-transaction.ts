@@ -1,55 +1,50 @@
-/* Adds and removes jobs within the transaction of a user. It runs the code that the server runs for that, on the items of that transaction. */
-import { leastWriteBytes, procedureItemsOf, type ProcedureItems } from "@holdfast/item-store/internal";
-import { type Change, Changes, indexQueue, lacksIndex } from "@holdfast/job-queue/internal";
+/* Adds and removes jobs within the transaction of a user. The changes travel with its commit. */
+import { leastWriteBytes } from "@holdfast/item-store/internal";
+import { type Change, EnclosedChanges, HEAD_KEY, indexQueue } from "@holdfast/job-queue/internal";
 import type { LaterWork } from "../transactions/later-work.ts";
-import type { DatasetParts, Transaction } from "../transactions/transaction-types.ts";
+import type { ItemsParts, Joining, Transaction } from "../transactions/transaction-types.ts";
+import { keysOfChange } from "./job-keys.ts";
 import { askOf } from "./requests.ts";
+import { itemsWithinCall } from "./within-call.ts";
 
-interface Part {
-  readonly items: ProcedureItems;
-  readonly changes: Changes;
+/** A queue that has joined a transaction. */
+export interface JoinedQueue {
+  readonly joining: Joining;
+  readonly transaction: Transaction<string>;
+  readonly parts: ItemsParts<string>;
 }
 
 /** The record of a job is padded to at least this size. */
 const RECORD_BYTES_MIN = 300;
 
 /** All handles of one queue share their changes within one attempt of a transaction. */
-const partsOfRuns: WeakMap<LaterWork, Map<bigint, Part>> = new WeakMap();
+const changesOfRuns: WeakMap<LaterWork, Map<bigint, EnclosedChanges>> = new WeakMap();
 
 /** Applies a change, which takes effect if the transaction commits. Resolves with false if it changes nothing. */
-export function changeWithin(
-  {
-    transaction,
-    later,
-    queue,
-  }: { readonly transaction: Transaction<string>; readonly later: LaterWork; readonly queue: DatasetParts },
-  change: Change,
-): Promise<boolean> {
-  const parts = partsOfRuns.getOrInsertComputed(later, () => new Map());
-  const { items, changes } = parts.getOrInsertComputed(queue.identity.id, () =>
-    partOf(transaction, queue.scope.shared.wallMs()),
-  );
-  // Records of jobs are written only after the body, too late to stop one that adds far too many.
+export function changeWithin({ joining, transaction, parts }: JoinedQueue, change: Change): Promise<boolean> {
+  const { later } = joining;
+  const changes = changesOfRuns
+    .getOrInsertComputed(later, () => new Map())
+    .getOrInsertComputed(
+      parts.identity.id,
+      () =>
+        new EnclosedChanges({
+          nowMs: parts.scope.shared.wallMs(),
+          read: (keys) => transaction.getMany(keys),
+          peek: (keys) => itemsWithinCall(parts).getMany(keys),
+          index: () => indexQueue(askOf(parts)),
+        }),
+    );
+  // Records of jobs are written only at the commit, too late to stop a body that adds far too many.
   const sizeBytes = "add" in change ? RECORD_BYTES_MIN + leastWriteBytes({ value: change.add.text }) : 0;
   later.checkOpen();
   later.waiting.add(sizeBytes);
   const begin = async (): Promise<boolean> => {
     later.waiting.check();
-    if (!(await lacksIndex(items, [change]))) {
-      const isMade = await changes.make(change);
-      if (!isMade) later.waiting.remove(sizeBytes);
-      return isMade;
-    }
-    await indexQueue(askOf(queue));
-    // The result does not matter: this attempt has read the old index state, so it will conflict. The retry finds the
-    // index.
-    return true;
+    const { isMade, request } = await changes.forecast(change);
+    if (!isMade) later.waiting.remove(sizeBytes);
+    if (request !== undefined) joining.enclose(parts, keysOfChange(change), { key: HEAD_KEY, request });
+    return isMade;
   };
-  return later.add(begin, () => changes.finish());
-}
-
-function partOf(transaction: Transaction<string>, nowMs: number): Part {
-  // Only the user's own writes decide whether a full database takes the transaction.
-  const items = procedureItemsOf(transaction, { nowMs, useReserve: () => {} });
-  return { items, changes: new Changes(items) };
+  return later.add(begin, async () => {});
 }

@@ -5,6 +5,7 @@ import type {
   DatasetPort,
   DatasetIdentity,
   Durability,
+  EnclosedCall,
   EncodedEntry,
   ItemLifetime,
 } from "@holdfast/item-store/internal";
@@ -130,5 +131,7 @@ export interface Joining {
   in<T>(parts: ItemsParts<T>, handle: object): Transaction<T>;
   /** Makes the run wait for all writes to a dataset that were called before the transaction, whatever their keys. @internal */
   afterWrites(parts: DatasetParts): void;
+  /** Encloses a request for the procedure in the commit. It is ordered like a write of `keys`. @internal */
+  enclose(parts: DatasetParts, keys: readonly string[], call: EnclosedCall): void;
   readonly later: LaterWork;
 }

@@ -188,16 +188,12 @@ class RunOfBody {
    * @param joined - Given if they are for a nested transaction function, which runs as a part of this transaction.
    */
   in<T>(parts: ItemsParts<T>, joined?: JoinedFunctions): Transaction<T> {
-    const { attempt, bound, trace } = this.#options;
-    const { scope, dataset, identity, line, limit, encoding } = parts;
-    const { now } = dataset;
+    const { bound, trace } = this.#options;
+    const { scope, line, limit, encoding } = parts;
     parts.onDecodedUse?.();
     if (parts.recorded !== undefined && (parts.isGuessed === true || parts.recorded.codec.isGuessing))
       (this.encodings ??= new Set()).add(parts.recorded);
-    const present =
-      now?.membership === bound.membership ? now.value : bound.value.beside(identity, parts.durability);
-    if (present !== now?.value) parts.recorded?.guard(present);
-    return new TransactionCalls(new TransactionPort(attempt, present), encoding, {
+    return new TransactionCalls(this.#portOf(parts), encoding, {
       checks: trace && parts.checks,
       touch: (keys, access) => this.#touch(line, keys, access),
       storing: (options = {}) => {
@@ -209,6 +205,14 @@ class RunOfBody {
       in: (other) => this.#enter(other, joined),
       transaction: (run, options) => this.#join({ parts, joined }, run, options),
     });
+  }
+
+  #portOf({ dataset: { now }, identity, durability, recorded }: DatasetParts): TransactionPort {
+    const { attempt, bound } = this.#options;
+    const present =
+      now?.membership === bound.membership ? now.value : bound.value.beside(identity, durability);
+    if (present !== now?.value) recorded?.guard(present);
+    return new TransactionPort(attempt, present);
   }
 
   /** Makes a call of the body wait for the earlier calls of the program on its keys. */
@@ -286,6 +290,11 @@ class RunOfBody {
         return this.in(parts, joined);
       },
       afterWrites: ({ line }) => this.#waitForEarlier(line, { extent: line.extentOf({}), kind: READING }),
+      enclose: (parts, keys, call) => {
+        this.#touch(parts.line, keys, "write");
+        this.hasPut = true;
+        this.#portOf(parts).enclose(call);
+      },
       later: this.later,
     });
   }

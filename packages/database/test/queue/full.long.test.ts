@@ -143,6 +143,20 @@ describe("a database that is full", () => {
     expect(await fill(add)).toBeLessThan(1000);
   });
 
+  test("the orders that it has refused have no jobs, and the others have one each", async () => {
+    const db = await smallDatabase();
+    const mail = await db.queue("mail");
+
+    const count = await fill((text, index) =>
+      db.transaction(async (transaction) => {
+        transaction.put(`order/${index}`, 0);
+        await transaction.in(mail).add(text, { id: index % 2 === 0 ? String(index) : undefined });
+      }),
+    );
+
+    expect([await db.count(), await mail.counts()]).toEqual([count, { ...NO_JOBS, waiting: count }]);
+  });
+
   test("a transaction that deletes in a dataset with a limit may not add other data", async () => {
     const db = await smallDatabase();
     const limited = await db.dataset("limited", { limitBytes: 100_000 });

@@ -10,7 +10,6 @@ import type { Procedure, ProcedureItems, TextItem, TextRange, TextReads } from "
 import type { Waker } from "../routing/wakes.ts";
 import { runAttempts, type TransactionAttempt, TransactionPort } from "./transaction-port.ts";
 import { partOf } from "./transaction-part.ts";
-import type { TransactionPart } from "../types/transaction-part.ts";
 import { codecOf } from "../values/codecs.ts";
 import { encodeWith } from "../values/encoded-dataset.ts";
 import { decodeEntry, decodeValues } from "../values/decoding.ts";
@@ -46,18 +45,12 @@ export interface TextSource {
   scan(range: TextRange): AsyncIterable<TextItem>;
 }
 
-/** A transaction with text values. */
-export interface TextTransaction extends TextSource {
-  put(key: string, value: string, options?: { readonly expiresMs: number }): void;
-  delete(key: string): void;
-}
-
 /**
  * Executes a request exactly once, unless the procedure marks it as repeatable.
  * @throws as a transaction, but never for a conflict.
  */
 export async function callProcedure(port: DatasetPort, options: ProcedureOptions): Promise<ProcedureAnswer> {
-  const { store, live, life, keys, id, lifetimes, durability } = port;
+  const { store, live, life, keys, id, durability } = port;
   const { procedure, waker, signal } = options;
   checkLive(signal, "the call");
   const call = {
@@ -77,11 +70,8 @@ export async function callProcedure(port: DatasetPort, options: ProcedureOptions
   if (shipped !== undefined) return { reply: utf8.decode(shipped), wasShipped: true, slowdown };
   for (;;) {
     try {
-      const run = (attempt: TransactionAttempt): ReturnType<Procedure> => {
-        const items = textTransactionOf(partOf(new TransactionPort(attempt, port)));
-        const surroundings = { nowMs: lifetimes.nowMs, useReserve: () => attempt.inner.useReserve?.() };
-        return procedure(procedureItemsOf(items, surroundings), options.request);
-      };
+      const run = (attempt: TransactionAttempt): ReturnType<Procedure> =>
+        procedure(procedureItemsOf(attempt, port), options.request);
       const { reply } = await runAttempts(store, run, signal);
       return { reply, wasShipped: false, slowdown };
     } catch (error) {
@@ -104,27 +94,16 @@ export function textReadsOf(source: TextSource): TextReads {
 }
 
 /** The items of a procedure that runs within a transaction. */
-export function procedureItemsOf(
-  transaction: TextTransaction,
-  surroundings: Pick<ProcedureItems, "nowMs" | "useReserve">,
-): ProcedureItems {
-  return {
-    ...surroundings,
-    ...textReadsOf(transaction),
-    put: (key, value, expiresMs) =>
-      transaction.put(key, value, expiresMs === undefined ? undefined : { expiresMs }),
-    delete: (key) => transaction.delete(key),
-  };
-}
-
-function textTransactionOf(part: TransactionPart): TextTransaction {
+function procedureItemsOf(attempt: TransactionAttempt, port: DatasetPort): ProcedureItems {
+  const part = partOf(new TransactionPort(attempt, port));
   const text = codecOf<string>("text");
   return {
+    nowMs: port.lifetimes.nowMs,
+    useReserve: () => attempt.inner.useReserve?.(),
     getMany: async (keys) => decodeValues(text, keys, await part.getMany(keys)),
-    async *scan(range) {
-      for await (const entry of part.scan(range)) yield decodeEntry(text, entry);
-    },
-    put: (key, value, options) => part.put(key, encodeWith(text, value), options),
+    scan: (range) => Array.fromAsync(part.scan(range), (entry) => decodeEntry(text, entry)),
+    put: (key, value, expiresMs) =>
+      part.put(key, encodeWith(text, value), expiresMs === undefined ? undefined : { expiresMs }),
     delete: (key) => part.delete(key),
   };
 }

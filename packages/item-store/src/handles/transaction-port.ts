@@ -11,6 +11,7 @@ import {
   cancellable,
   checkLive,
   copyBytes,
+  invariant,
   sealedBytes,
   type MaybePromise,
   utf8,
@@ -21,6 +22,7 @@ import { itemSizeBytes, JOURNAL_ENTRY_BYTES_MAX } from "../journal/journal-forma
 import { COLLECTION_DEFINITIONS } from "../keys/collection-mark.ts";
 import { storedEntryOf, storedValueOf, userValueOf } from "../lifetimes/stored-value.ts";
 import { AttemptWeight } from "../metering/pending-calls.ts";
+import type { EnclosedCall } from "../ports/procedure.ts";
 import { countOf, sumOf } from "../transactions/counter-steps.ts";
 import type { TransactionCursor } from "../transactions/range-cursor.ts";
 import type { TrustingTransaction } from "../transactions/transaction.ts";
@@ -182,6 +184,15 @@ export class TransactionPort {
     const own = this.#writable(key);
     const { inner, order } = this.#attempt;
     order.write(() => inner.del(own, this.#port.durability), { key: own });
+  }
+
+  /** Lets the server execute a request as a part of the commit. The attempt does not see its writes. */
+  enclose({ key, request }: EnclosedCall): void {
+    const { inner } = this.#attempt;
+    const own = this.#writable(key);
+    invariant(inner.enclose !== undefined, "a store that takes writes takes requests");
+    const isRelaxed = this.#port.durability === "relaxed" || undefined;
+    inner.enclose({ key: own, value: utf8.encode(request), isRelaxed });
   }
 
   increment(key: Bytes, by: number, options: WriteOptions): Promise<number> {

@@ -14,7 +14,7 @@ import type { LifetimePorts } from "../types/lifetimes.ts";
 import type { CallMeter } from "../metering/call-meter.ts";
 import type { LaneRequest, LaneVerdict } from "./lane-frames.ts";
 import type { PastPorts } from "./past-ports.ts";
-import type { Procedure } from "./procedure.ts";
+import type { EnclosedProcedure, Procedure } from "./procedure.ts";
 import type { Receipt } from "./receipt.ts";
 import type { OperationExecutor } from "./executor-port.ts";
 import type { OperateReply, OperateRequest, WakeReply, WakeRequest } from "./served-messages.ts";
@@ -185,6 +185,8 @@ export interface StorePorts {
   readonly lane?: ItemStoreLane;
   /** The procedure that this store runs for requests of other members while it serves them. */
   readonly procedure?: Procedure;
+  /** Without this port, transactions cannot enclose requests. */
+  readonly enclosedProcedure?: EnclosedProcedure;
   /** True while writes that are marked as relaxed need not wait for the device. That needs a device that `isCached`. */
   readonly mayRelax?: () => boolean;
   /** Measures the calls of a store that has a server. */

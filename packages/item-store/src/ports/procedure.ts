@@ -47,3 +47,16 @@ export interface ProcedureResult {
 
 /** A stored procedure. It may run several times for one request, so it must have no effects other than its writes. */
 export type Procedure = (items: ProcedureItems, request: string) => Promise<ProcedureResult>;
+
+/** A request that a transaction encloses in its commit (D51). */
+export interface EnclosedCall {
+  /** Any key of the lock range that the request works on. */
+  readonly key: string;
+  readonly request: string;
+}
+
+/**
+ * Executes the enclosed requests of one commit for one dataset, in their order. It does not scan. If it resolves with false, nothing is
+ * committed.
+ */
+export type EnclosedProcedure = (items: ProcedureItems, requests: readonly string[]) => Promise<boolean>;

@@ -76,6 +76,8 @@ export interface Shipment {
   readonly scan?: ShippedScan | undefined;
   /** A call of the procedure. The only item of the answer holds its reply. */
   readonly call?: ProcedureCall | undefined;
+  /** Requests whose writes join `writes` (D51). Each has a key of its lock range, and its text as the value. */
+  readonly enclosed?: readonly Operation[] | undefined;
   /**
    * The number of failed attempts of the transaction so far. If undefined, the caller wants no reservation of keys
    * after a conflict.
@@ -211,6 +213,7 @@ export const OperateRequest: MessageCodec<OperateRequest> = openMessage("Operate
       isRelaxed: optional(bool),
     }),
   ),
+  enclosed: optional(items),
 });
 
 export const OperateReply: MessageCodec<OperateReply> = openMessage<OperateReply>("OperateReply", {
@@ -251,16 +254,16 @@ export const WakeReply: MessageCodec<WakeReply> = openMessage("WakeReply", {
 });
 
 /** True if an operation may write. */
-export function mayWrite({ writes, call }: Shipment): boolean {
-  return writes.length > 0 || call !== undefined;
+export function mayWrite({ writes, call, enclosed }: Shipment): boolean {
+  return writes.length > 0 || call !== undefined || enclosed !== undefined;
 }
 
 /**
  * True if an operation is small enough to send to the server. The items of a range count although they are not sent,
  * because the server rereads them while other writes wait.
  */
-export function isShippable({ reads, writes, ranges = [], alive }: Shipment): boolean {
-  let sizeBytes = shippedBytes(reads) + shippedBytes(writes);
+export function isShippable({ reads, writes, enclosed = [], ranges = [], alive }: Shipment): boolean {
+  let sizeBytes = shippedBytes(reads) + shippedBytes(writes) + shippedBytes(enclosed);
   sizeBytes += 2 * ITEM_OVERHEAD_BYTES * (alive?.owners.length ?? 0);
   for (const { start, end, itemCount } of ranges)
     sizeBytes += start.length + end.length + ITEM_OVERHEAD_BYTES * (1 + itemCount);
@@ -268,8 +271,8 @@ export function isShippable({ reads, writes, ranges = [], alive }: Shipment): bo
 }
 
 /** True for a batch without reads that the server of a folder takes, even if it is not {@link isShippable}. */
-export function isFolderBatch({ reads, writes, ranges = [], alive }: Shipment): boolean {
-  const isPlain = reads.length === 0 && ranges.length === 0 && alive === undefined;
+export function isFolderBatch({ reads, writes, enclosed, ranges = [], alive }: Shipment): boolean {
+  const isPlain = reads.length === 0 && ranges.length === 0 && (alive ?? enclosed) === undefined;
   const hasShortValues = writes.every(({ value }) => (value?.length ?? 0) <= SHIPPED_BYTES_MAX);
   return isPlain && hasShortValues && shippedBytes(writes) <= FOLDER_BATCH_BYTES_MAX;
 }

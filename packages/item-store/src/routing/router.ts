@@ -249,12 +249,21 @@ export class Router {
     range: CachedRange,
     signal: AbortSignal | undefined,
   ): Promise<Uint8Array | undefined> {
+    const { outcome, items } = await this.send({ reads: [], writes: [], call }, [range], signal);
+    return outcome === OperateOutcome.done ? items[0]?.value : undefined;
+  }
+
+  /** Ships a write that the server executes in any state of its ranges. After a fail-over it goes to the next server. */
+  async send(
+    shipment: Shipment,
+    ranges: readonly CachedRange[],
+    signal: AbortSignal | undefined,
+  ): Promise<ShipmentResult> {
     for (let round = 1; round <= ROUNDS_MAX; round += 1) {
-      const { outcome, items } = await this.#commit({ reads: [], writes: [], call }, [range], signal);
-      if (outcome !== OperateOutcome.otherTerm)
-        return outcome === OperateOutcome.done ? items[0]?.value : undefined;
+      const result = await this.#commit(shipment, ranges, signal);
+      if (result.outcome !== OperateOutcome.otherTerm) return result;
     }
-    return undefined;
+    return DECLINED;
   }
 
   /** The lock, or undefined if the range is served. */

@@ -22,6 +22,7 @@ import {
 export interface Share {
   readonly reads: ReadonlyMap<string, Operation>;
   readonly writes: ReadonlyMap<string, Operation>;
+  readonly enclosed: readonly Operation[];
   readonly alive: SeenAlive | undefined;
   readonly ranges: Iterable<CachedRange>;
 }
@@ -41,6 +42,7 @@ const CONTENDED_MS = 1000;
 interface SharedCommit {
   readonly reads: Operation[];
   readonly writes: Operation[];
+  readonly enclosed: Operation[];
   readonly access: Map<string, "read" | "write">;
   readonly ranges: Set<CachedRange>;
   readonly isDone: Promise<boolean>;
@@ -71,7 +73,7 @@ export class SharedCommits {
   commit(share: Share): Promise<boolean> | undefined {
     if (this.runningCount < 2 || !this.#mayJoin(share)) return undefined;
     const [reads, writes] = [[...share.reads.values()], [...share.writes.values()]];
-    const sizeBytes = shippedBytes(reads) + shippedBytes(writes);
+    const sizeBytes = shippedBytes(reads) + shippedBytes(writes) + shippedBytes(share.enclosed);
     if (sizeBytes > SHARED_BYTES_MAX / 2) return undefined;
     const batch =
       this.#batch !== undefined && this.#batch.sizeBytes + sizeBytes <= SHARED_BYTES_MAX
@@ -79,6 +81,7 @@ export class SharedCommits {
         : this.#begin();
     batch.reads.push(...reads);
     batch.writes.push(...writes);
+    batch.enclosed.push(...share.enclosed);
     for (const name of share.reads.keys()) batch.access.set(name, "read");
     for (const name of share.writes.keys()) batch.access.set(name, "write");
     for (const range of share.ranges) batch.ranges.add(range);
@@ -120,6 +123,7 @@ export class SharedCommits {
     const batch: SharedCommit = {
       reads: [],
       writes: [],
+      enclosed: [],
       access: new Map(),
       ranges: new Set(),
       isDone: this.#clock.yield().then(() => this.#send(batch)),
@@ -136,7 +140,8 @@ export class SharedCommits {
     // A single transaction is sent separately, because it then gets a reservation after a conflict.
     if (count === 1) return false;
     const alive = untilMs === Infinity ? undefined : { untilMs, owners: [] };
-    const { outcome, items } = await this.#ship({ reads, writes, alive }, ranges);
+    const enclosed = batch.enclosed.length === 0 ? undefined : batch.enclosed;
+    const { outcome, items } = await this.#ship({ reads, writes, enclosed, alive }, ranges);
     if (outcome === OperateOutcome.conflict) this.conflicted(reads, items);
     return outcome === OperateOutcome.done;
   }

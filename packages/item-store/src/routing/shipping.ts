@@ -46,6 +46,8 @@ export interface Departure {
   readonly gather?: () => Shipment;
 }
 
+const NO_REQUEST = new Uint8Array();
+
 type SentWrite = Pick<OperateRequest, "term" | "slot" | "sequence">;
 
 /** The operations that one member has sent. */
@@ -85,6 +87,7 @@ export class Shipping {
       this.#sequence += 1n;
       const { reads, ranges, alive, writes, usesReserve, isIncrement, scan, call, failureCount, turn } =
         gather?.() ?? shipment;
+      const { enclosed } = shipment;
       const term = this.#sources.ports.term();
       const request = {
         reads,
@@ -94,7 +97,9 @@ export class Shipping {
         usesReserve,
         isIncrement,
         scan,
-        call,
+        // A server that skips `enclosed` must not commit the writes alone. It executes nothing beside a call, and declines an empty one.
+        call: enclosed?.[0] === undefined ? call : { key: enclosed[0].key, request: NO_REQUEST },
+        enclosed,
         failureCount,
         turn,
         outerTurns: shipment.outerTurns,

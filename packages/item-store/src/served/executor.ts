@@ -69,6 +69,8 @@ interface Work {
   readonly usesReserve: boolean;
   readonly failureCount: number | undefined;
   readonly outerReservations?: readonly bigint[] | undefined;
+  readonly enclosed?: readonly Operation[] | undefined;
+  readonly onChanged?: LockedWrite["onChanged"];
 }
 
 interface Tentative extends Operation {
@@ -139,6 +141,7 @@ export class Executor implements OperationExecutor {
       isIncrement,
       scan,
       call,
+      enclosed,
       failureCount,
       turn: reservation,
       outerTurns: outerReservations,
@@ -147,7 +150,7 @@ export class Executor implements OperationExecutor {
     slot: OutcomeSlot | undefined,
   ): Promise<ShipmentResult> {
     if (!this.#isLive(caller)) return Promise.resolve(DECLINED);
-    if (call !== undefined) return this.#procedures.execute(call, caller, slot);
+    if (call !== undefined && enclosed === undefined) return this.#procedures.execute(call, caller, slot);
     if (scan !== undefined)
       return this.#confirmed(this.#scan(scan, caller), caller).then((result) => result ?? DECLINED);
     const work = {
@@ -159,11 +162,12 @@ export class Executor implements OperationExecutor {
       usesReserve,
       failureCount,
       outerReservations,
+      enclosed,
     };
     const names = this.#namesOf(work);
     if (isIncrement === true) return this.#increment(work, names, slot);
     const place = this.#kept.resume(reservation, caller.rid);
-    if (writes.length === 0)
+    if (writes.length === 0 && enclosed === undefined)
       return ranges.length > 0 ? this.#confirmRanges(work, place) : this.#read(work, names, place);
     if (slot !== undefined) work.writes.push(named(slotItem(caller.rid, slot)));
     return this.#write(work, names, place);
@@ -258,6 +262,8 @@ export class Executor implements OperationExecutor {
     const withKeysHeld = (): Promise<ShipmentResult> => {
       const isPromising = work.reads.every((read) => this.#isExpected(read));
       if (!isPromising && reservation === undefined) return this.#reserveForRetry(work, place);
+      if (isPromising && work.enclosed !== undefined)
+        return this.#admitEnclosing(work, work.enclosed, place).then(answer);
       // A write under a reservation keeps its keys until it has entered a round, so that waiting writes cannot overtake
       // it.
       const isKept = isPromising && reservation !== undefined;
@@ -269,6 +275,35 @@ export class Executor implements OperationExecutor {
       return verdict.then(answer);
     };
     return place.ready?.promise.then(withKeysHeld) ?? withKeysHeld();
+  }
+
+  /** Admits a transaction together with the writes of its enclosed requests (D51), and leaves its place. */
+  async #admitEnclosing(work: Work, enclosed: readonly Operation[], place: KeyPlace): Promise<Verdict> {
+    const { caller, reads, writes, outerReservations } = work;
+    const { ports } = this.#sources;
+    // The locks are fetched first. Otherwise all later requests would build on writes that wait for a lock.
+    const wanted = this.#locksOf(work);
+    const held =
+      tryAcquireAll(ports.locks, wanted) ??
+      (await attempt(acquireAll(ports.locks, wanted, caller.signal), caller));
+    if (held !== undefined) releaseAll(held);
+    return await this.#procedures.executeEnclosed({
+      caller,
+      enclosed,
+      place,
+      enter: (more) =>
+        this.#kept.enter([...new Set([...this.#namesOf(work), ...more])], {
+          rid: caller.rid,
+          mayKeep: false,
+          outerReservations,
+        }),
+      isPromising: () => reads.every((read) => this.#isExpected(read)),
+      admit: (more, onChanged, onPlaced) =>
+        this.#admit(
+          { ...work, reads: reads.concat(more.reads), writes: writes.concat(more.writes), onChanged },
+          onPlaced,
+        ),
+    });
   }
 
   /** Executes an increment as a transaction on the server, starting from the value after all admitted writes (D26). */
@@ -363,8 +398,7 @@ export class Executor implements OperationExecutor {
     this.#sources.onWrite();
     try {
       const itemsBytes = checkedSizeBytes(writes, this.#sources.itemsBytesMax());
-      const wanted = this.#readLocksOf(work);
-      for (const { key } of writes) want(wanted, this.#sources.ranges.of(key), "write");
+      const wanted = this.#locksOf(work);
       const enter = (held: HeldLocks): void => {
         locks = held;
         this.#rounds.add({
@@ -381,6 +415,7 @@ export class Executor implements OperationExecutor {
           objection: undefined,
           isLive: () => this.#isLive(caller),
           onError: caller.onError,
+          onChanged: work.onChanged,
           end,
         });
         onPlaced?.();
@@ -401,10 +436,11 @@ export class Executor implements OperationExecutor {
     return logs.isLogged(wanted) ? await logs.lock(wanted, items, work.caller.signal) : items;
   }
 
-  #readLocksOf({ reads }: Work): Map<CachedRange, LockMode> {
+  #locksOf({ reads, writes }: Work): Map<CachedRange, LockMode> {
     const { ranges } = this.#sources;
     const wanted = new Map<CachedRange, LockMode>();
     for (const { key } of reads) want(wanted, ranges.of(key), "read");
+    for (const { key } of writes) want(wanted, ranges.of(key), "write");
     return wanted;
   }
 
@@ -419,7 +455,7 @@ export class Executor implements OperationExecutor {
   async #confirmRanges(work: Work, reservation: KeyPlace | undefined): Promise<ShipmentResult> {
     const { caller } = work;
     const holdTogether = async (): Promise<boolean> => {
-      const held = await this.#acquire(work, this.#readLocksOf(work));
+      const held = await this.#acquire(work, this.#locksOf(work));
       try {
         const taker = new ReadViewTaker(this.#sources, caller.signal);
         return await taker.read(spansOf(work), (readView) => holdAt(readView, work));

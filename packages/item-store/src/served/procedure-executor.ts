@@ -10,6 +10,7 @@ import { type OutcomeSlot, slotItem } from "../ports/outcome-slots.ts";
 import type { Operation } from "../types/operation.ts";
 import { rest } from "../keys/key-ranges.ts";
 import { firstPage, type Scan } from "../scans/scan.ts";
+import { type EnclosedItems, runEnclosed } from "./enclosed-run.ts";
 import type { ExecutorSources } from "./executor-sources.ts";
 import type { OperationCaller } from "../ports/executor-port.ts";
 import {
@@ -59,6 +60,19 @@ interface Request {
   place: KeyPlace | undefined;
 }
 
+/** A transaction with enclosed requests. */
+export interface EnclosingCommit {
+  readonly caller: OperationCaller;
+  readonly enclosed: readonly Operation[];
+  /** The entry that holds the transaction's own keys. */
+  readonly place: KeyPlace;
+  /** Queues for those keys again, and for these. */
+  enter(names: readonly string[]): KeyPlace;
+  /** False if an admitted write has changed what the transaction itself has read. */
+  isPromising(): boolean;
+  admit(items: EnclosedItems, onChanged: (name: string) => void, onPlaced: () => void): Promise<Verdict>;
+}
+
 /** A run that has been admitted, or has ended. */
 interface Attempt {
   readonly verdict: Verdict | Promise<Verdict>;
@@ -98,6 +112,64 @@ export class ProcedureExecutor {
     await request.place?.ready?.promise;
     if (request.place !== undefined) this.#admission.keyQueues.leave(request.place);
     return DECLINED;
+  }
+
+  /**
+   * Commits a transaction with its enclosed requests (D51). If only their reads have changed, they run again, and the caller sees no
+   * conflict.
+   */
+  async executeEnclosed(commit: EnclosingCommit): Promise<Verdict> {
+    const { keyQueues } = this.#admission;
+    const { caller, enclosed } = commit;
+    const lockIds = [...new Set(enclosed.map(({ key }) => this.#sources.ranges.of(key).range.id))];
+    let awaited: readonly string[] = [];
+    for (let runsCount = 0; runsCount < RUNS_MAX; runsCount += 1) {
+      const place = runsCount === 0 ? commit.place : commit.enter(awaited);
+      if (place.ready !== undefined) await place.ready.promise;
+      const own = this.#datasets.enter(lockIds, undefined);
+      let items: EnclosedItems | undefined;
+      let verdict: Promise<Verdict> | undefined;
+      let changed: string | undefined;
+      try {
+        if (own.ready !== undefined) await own.ready.promise;
+        items = await this.#runEnclosed(commit);
+        if (!commit.isPromising()) return "conflict";
+        if (items === undefined) return "declined";
+        // It waits for a reservation without its own keys, or two transactions could wait for each other.
+        if (
+          awaited.length === 0 &&
+          items.writes.some(({ name }) => (keyQueues.holderOf(name) ?? place) !== place)
+        ) {
+          awaited = items.writes.map(({ name }) => name);
+          continue;
+        }
+        verdict = commit.admit(
+          items,
+          (name) => (changed = name),
+          () => keyQueues.leave(place),
+        );
+      } finally {
+        this.#datasets.leave(own);
+        if (verdict === undefined) keyQueues.leave(place);
+      }
+      const outcome = await verdict;
+      if (outcome !== "conflict" || !items.reads.some(({ name }) => name === changed)) return outcome;
+      await this.#admission.confirm(items.reads, caller);
+    }
+    return "declined";
+  }
+
+  /** Undefined if the caller must run the requests itself. It then gets the error of its own attempt. */
+  async #runEnclosed({ caller, enclosed }: EnclosingCommit): Promise<EnclosedItems | undefined> {
+    const { ports, unleased } = this.#sources;
+    if (ports.enclosedProcedure === undefined || !this.#admission.isLive(caller)) return undefined;
+    unleased.cache.expectReads();
+    try {
+      return await runEnclosed(ports.enclosedProcedure, enclosed, this.#runSources(caller));
+    } catch (error) {
+      caller.onError(error);
+      return undefined;
+    }
   }
 
   /**

@@ -49,6 +49,8 @@ export interface LockedWrite extends Watcher {
   readonly isLogged: boolean;
   /** Set if the validation of the write's ranges, or of the owners of its ephemeral items, has failed. */
   objection: Exclude<Verdict, "done"> | undefined;
+  /** Called before the verdict "conflict" with the name of a key that has changed. */
+  readonly onChanged?: ((name: string) => void) | undefined;
   /** False once the write may no longer be executed. */
   isLive(): boolean;
   /** Called with the error if a read for the write fails, or the journal's queue refuses it. */
@@ -302,8 +304,11 @@ function verdictOf(write: LockedWrite, { values, check }: Before, accepted: read
   if (check?.holds(write.alive) === false) return "conflict";
   const { ranges, overtakenAt } = write;
   if (ranges.length > 0 && accepted.some((earlier) => findWritten(ranges, earlier.writes))) return "conflict";
-  const isValid = write.reads.every(({ name, value }) => isSameValue(value, values.get(name)));
-  return isValid && overtakenAt === undefined ? "done" : "conflict";
+  const changed =
+    write.reads.find(({ name, value }) => !isSameValue(value, values.get(name)))?.name ?? overtakenAt;
+  if (changed === undefined) return "done";
+  write.onChanged?.(changed);
+  return "conflict";
 }
 
 /** True for the errors that come before anything is written. */

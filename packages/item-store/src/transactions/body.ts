@@ -58,6 +58,8 @@ export class Body implements TrustingTransaction, Watcher {
   weight: AttemptWeight | undefined;
   readonly reads: Map<string, PastRead> = new Map();
   writes: WriteSet = new WriteSet();
+  /** The requests that travel with the commit (D51). */
+  enclosed: Operation[] = [];
   readonly alive: AliveTally;
   /** The key ranges that the scans of this attempt were asked to cover, however far they have read. */
   readonly scanned: KeyRange[] = [];
@@ -113,6 +115,11 @@ export class Body implements TrustingTransaction, Watcher {
     this.usesReserve = true;
   }
 
+  enclose(request: Operation): void {
+    this.#checkOpen();
+    this.enclosed.push(request);
+  }
+
   keepEachWrite(): void {
     this.writes.keepEach();
   }
@@ -127,6 +134,16 @@ export class Body implements TrustingTransaction, Watcher {
 
   get(key: Key): MaybePromise<Uint8Array | undefined> {
     return andThen(this.#find(key, keyName(key)), ({ value }) => value);
+  }
+
+  /** Like {@link get}, for the commit, which holds the key's lock. Any other route could wait for that lock. */
+  async getLocked(key: Key): Promise<Uint8Array | undefined> {
+    const { ranges, reads } = this.#sources;
+    const [name, range] = [keyName(key), ranges.of(key)];
+    const known = this.writes.get(name) ?? this.reads.get(name);
+    if (known !== undefined) return known.value;
+    this.#beginRead(name);
+    return this.#record(name, { key, range, value: await reads.get(key, range) }).value;
   }
 
   getLiving(key: Key): MaybePromise<Uint8Array | undefined> {
@@ -188,6 +205,7 @@ export class Body implements TrustingTransaction, Watcher {
   /** Lets go of the writes after the commit has ended. The stack of its error keeps this attempt alive during a retry. */
   forgetWrites(): void {
     this.writes = new WriteSet();
+    this.enclosed = [];
   }
 
   #write(write: Operation): void {
@@ -199,21 +217,25 @@ export class Body implements TrustingTransaction, Watcher {
 
   #find(key: Key, name: string): Operation | Promise<Operation> {
     this.#checkOpen();
-    const { watches, ranges, commits } = this.#sources;
     const known = this.writes.get(name) ?? this.reads.get(name);
     if (known !== undefined) return known;
+    this.#beginRead(name);
+    const given = this.#given.values.get(name);
+    if (given !== undefined) return this.#record(name, given);
+    const range = this.#sources.ranges.of(key);
+    const value = this.#given.lasting === undefined ? this.#inMemory(key, range) : UNKNOWN;
+    if (value === UNKNOWN) return this.#load(name, key, range);
+    this.isOfOneMoment = false;
+    return this.#record(name, { key, range, value });
+  }
+
+  #beginRead(name: string): void {
+    const { watches, commits } = this.#sources;
     this.#checkRoom();
     this.weight?.add(WEIGHTS.key);
     this.#watched.add(name);
     watches.watch(name, this);
     this.readPosition = commits.position;
-    const given = this.#given.values.get(name);
-    if (given !== undefined) return this.#record(name, given);
-    const range = ranges.of(key);
-    const value = this.#given.lasting === undefined ? this.#inMemory(key, range) : UNKNOWN;
-    if (value === UNKNOWN) return this.#load(name, key, range);
-    this.isOfOneMoment = false;
-    return this.#record(name, { key, range, value });
   }
 
   /** Reads from a feed or under a cached lock, if that needs no wait. */

@@ -15,6 +15,7 @@
  * A read-only attempt needs results that were all current at one moment between call and answer. It is valid if its reads equal those of
  * one moment under the locks, regardless of changes in between. If they differ, the next attempt is given one moment to read from.
  */
+import { invariant } from "@holdfast/environment/internal";
 import type { LockMode } from "@holdfast/lock-protocol";
 import type { KeyRange } from "@holdfast/wire-format";
 import type { HeldLocks } from "../ports/item-store-ports.ts";
@@ -26,7 +27,9 @@ import type { SeenAlive } from "../types/lifetimes.ts";
 import { UNKNOWN } from "../caching/read-cache.ts";
 import type { CachedRange } from "../keys/lock-ranges.ts";
 import { isSameValue, type PastRead, readAtOneMoment } from "../reading/one-moment.ts";
-import { OperateOutcome, type ShipmentResult } from "../ports/served-messages.ts";
+import { isShippable, OperateOutcome, type Shipment, type ShipmentResult } from "../ports/served-messages.ts";
+import type { RunSources } from "../served/procedure-run.ts";
+import { runEnclosed } from "../served/enclosed-run.ts";
 import type { Call } from "../routing/router.ts";
 import { checkedSizeBytes, releaseAll, submit, want } from "../writing/submit.ts";
 import { keyName, rangeName } from "../keys/key-names.ts";
@@ -70,28 +73,100 @@ export class TransactionCommit {
   }
 
   /** Commits the writes if the reads are still valid. */
-  async write(operations: readonly Operation[]): Promise<boolean> {
-    const { ranges, ports, commits, watches, logs, router, itemsBytesMax } = this.#sources;
-    const { failureCount, reservation, signal } = this.#options;
-    const call = this.#callFor(operations, failureCount);
+  write(operations: readonly Operation[]): Promise<boolean> {
+    return this.#body.enclosed.length === 0 ? this.#write(operations) : this.#writeEnclosing(operations);
+  }
+
+  /** Only the server can execute enclosed requests without conflicts, so they go there in any state of the ranges (D51). */
+  async #writeEnclosing(operations: readonly Operation[]): Promise<boolean> {
+    const { router } = this.#sources;
+    const body = this.#body;
+    const call = this.#callFor(operations, this.#options.failureCount, body.enclosed);
+    if (!isShippable(call.shipment)) return await this.#writeLarge(call);
+    const shared = this.#share(call);
+    if (shared !== undefined && (await shared)) return true;
+    const result = await router.send(call.shipment, [...call.wanted.keys()], call.signal);
+    if (result.outcome === OperateOutcome.done || result.outcome === OperateOutcome.conflict)
+      return this.#isCommitted(result, call.shipment);
+    this.#forgetOvertaking();
+    try {
+      if (!(await this.#runEnclosed(async (key) => await body.get(key)))) return false;
+    } catch (error) {
+      return await this.#throwIfValid(error);
+    }
+    const { all } = body.writes;
+    return await (all.length > 0 ? this.#write(all) : this.confirm());
+  }
+
+  /** Runs the enclosed requests under the locks of the commit, so that no other member can change what they read. */
+  async #writeLarge(call: Call): Promise<boolean> {
+    const { router, commits, itemsBytesMax } = this.#sources;
+    const body = this.#body;
+    if (this.#isOvertaken) return false;
+    checkedSizeBytes(call.shipment.writes, itemsBytesMax());
+    const { held } = await router.route(call);
+    invariant(held !== undefined, "a large commit is not shipped");
+    let itemsBytes: number | undefined;
+    try {
+      await commits.settled(commits.position);
+      if (await this.#runEnclosed((key) => body.getLocked(key)))
+        itemsBytes = checkedSizeBytes(body.writes.all, itemsBytesMax());
+    } catch (error) {
+      releaseAll(held);
+      return await this.#throwIfValid(error);
+    }
+    if (itemsBytes !== undefined) return await this.#writeLocked(held, body.writes.all, itemsBytes);
+    releaseAll(held);
+    return false;
+  }
+
+  /** Like an error of the body, one of an enclosed request counts only if the reads were valid. */
+  async #throwIfValid(error: unknown): Promise<false> {
+    if (await this.confirm()) throw error;
+    return false;
+  }
+
+  /** Adds the reads and writes of the enclosed requests to those of the attempt. False if a request was rejected. */
+  async #runEnclosed(committed: RunSources["committed"]): Promise<boolean> {
+    const { ports, lifetimes } = this.#sources;
+    const body = this.#body;
+    invariant(ports.enclosedProcedure !== undefined, "a store that takes requests has a procedure");
+    const items = await runEnclosed(ports.enclosedProcedure, body.enclosed, {
+      lifetimes,
+      expected: () => UNKNOWN,
+      admitted: () => [],
+      committed,
+      committedIn: () => Promise.reject(new TypeError("an enclosed request reads no range")),
+    });
+    for (const { key, value, isRelaxed } of items?.writes ?? []) {
+      const durability = isRelaxed === true ? "relaxed" : undefined;
+      if (value === undefined) body.del(key, durability);
+      else body.put(key, value, durability);
+    }
+    return items !== undefined;
+  }
+
+  async #write(operations: readonly Operation[]): Promise<boolean> {
+    const { router, itemsBytesMax } = this.#sources;
+    const call = this.#callFor(operations, this.#options.failureCount);
     const needsServer = router.needsServer(call);
     if (this.#isOvertaken && !needsServer) return false;
     const itemsBytes = checkedSizeBytes(operations, itemsBytesMax());
     const shared = this.#share(call);
     if (shared !== undefined && (await shared)) return true;
     const { held, result } = await router.route(call);
-    if (result?.outcome === OperateOutcome.conflict)
-      router.sharedCommits.conflicted(call.shipment.reads, result.items);
-    if (result?.outcome === OperateOutcome.done && reservation !== undefined)
-      router.lastWrites.remember(this.#byName(operations));
-    if (held === undefined) return this.#isDone(result);
-    if (needsServer) {
-      // The commit was offered to the server, but now runs locally. If this store is the server, it may have tried the
-      // commit, and marked the attempt as conflicting with its own writes, before declining. So that mark is reset, and
-      // the values read are compared instead.
-      this.#body.overtakenAt = undefined;
-      this.#body.readPosition = commits.position;
-    }
+    if (held === undefined) return this.#isCommitted(result, call.shipment);
+    if (needsServer) this.#forgetOvertaking();
+    return await this.#writeLocked(held, operations, itemsBytes);
+  }
+
+  async #writeLocked(
+    held: HeldLocks,
+    operations: readonly Operation[],
+    itemsBytes: number,
+  ): Promise<boolean> {
+    const { ranges, ports, commits, watches, logs } = this.#sources;
+    const { signal } = this.#options;
     const check = await this.#validate(held, operations);
     // Checks for conflicts and expired items once more, because another transaction may have committed while the
     // validation was awaited.
@@ -139,6 +214,24 @@ export class TransactionCommit {
     return false;
   }
 
+  /**
+   * Called when a commit that was offered to the server runs locally. If this store is the server, it may have tried the commit, and marked
+   * the attempt as conflicting with its own writes, before declining. The values read are compared instead.
+   */
+  #forgetOvertaking(): void {
+    this.#body.overtakenAt = undefined;
+    this.#body.readPosition = this.#sources.commits.position;
+  }
+
+  /** Like {@link #isDone}, for a write. It also notes what later transactions can learn from the answer. */
+  #isCommitted(result: ShipmentResult, { reads, writes, turn }: Shipment): boolean {
+    const { sharedCommits, lastWrites } = this.#sources.router;
+    if (result.outcome === OperateOutcome.conflict) sharedCommits.conflicted(reads, result.items);
+    if (result.outcome === OperateOutcome.done && turn !== undefined)
+      lastWrites.remember(this.#byName(writes));
+    return this.#isDone(result);
+  }
+
   get #isOvertaken(): boolean {
     return this.#body.overtakenAt !== undefined;
   }
@@ -159,23 +252,34 @@ export class TransactionCommit {
    */
   #share({ wanted, shipment, signal }: Call): Promise<boolean> | undefined {
     const { router } = this.#sources;
-    const { ranges, usesReserve, isUrgent, failureCount, alive } = shipment;
+    const { ranges, usesReserve, isUrgent, failureCount, alive, enclosed = [] } = shipment;
     const isPlain = failureCount === 0 && (ranges ?? usesReserve ?? isUrgent ?? signal) === undefined;
     if (!isPlain || !router.areShipped(wanted)) return undefined;
     const { reads, writes } = this.#body;
     const hasRepeatedKey = shipment.writes.length > writes.byName.size;
     if (hasRepeatedKey) return undefined;
-    return router.sharedCommits.commit({ reads, writes: writes.byName, alive, ranges: wanted.keys() });
+    return router.sharedCommits.commit({
+      reads,
+      writes: writes.byName,
+      enclosed,
+      alive,
+      ranges: wanted.keys(),
+    });
   }
 
-  #callFor(writes: readonly Operation[], failureCount: number | undefined): Call {
+  #callFor(
+    writes: readonly Operation[],
+    failureCount: number | undefined,
+    enclosed?: readonly Operation[],
+  ): Call {
     const { ranges } = this.#sources;
     const { reservation, signal } = this.#options;
     const reads = [...this.#body.reads.values()];
     const wanted = new Map<CachedRange, LockMode>();
     for (const { range } of reads) want(wanted, range, "read");
     for (const { key } of writes) want(wanted, ranges.of(key), "write");
-    const alive = writes.length === 0 ? undefined : this.#alive;
+    for (const { key } of enclosed ?? []) want(wanted, ranges.of(key), "write");
+    const alive = writes.length === 0 && enclosed === undefined ? undefined : this.#alive;
     const rangeReads = this.#ranges.length === 0 ? undefined : this.#ranges;
     const usesReserve = this.#body.usesReserve ? true : undefined;
     const { outerReservations } = this.#body;
@@ -185,6 +289,7 @@ export class TransactionCommit {
       ranges: rangeReads,
       alive,
       writes,
+      enclosed,
       usesReserve,
       isUrgent,
       failureCount,

@@ -94,7 +94,8 @@ export async function runTransaction<T>(
         wasSlow = isSlow;
         const failureCount = wantsReservation ? attemptCount - 1 : undefined;
         const writes = outcome.isDone ? body.writes.all : [];
-        if (fromMs !== undefined && writes.length === 0) {
+        const isWrite = outcome.isDone && writes.length + body.enclosed.length > 0;
+        if (fromMs !== undefined && !isWrite) {
           await lookAhead?.catchUp(fromMs, signal);
           continue;
         }
@@ -104,12 +105,12 @@ export async function runTransaction<T>(
           reservation: found.reservation,
           signal,
         });
-        if (await (writes.length > 0 ? commit.write(writes) : commit.confirm())) {
+        if (await (isWrite ? commit.write(writes) : commit.confirm())) {
           if (outcome.isDone) return outcome.value;
           throw outcome.error;
         }
         ({ found } = commit);
-        if (writes.length > 0) (lookAhead ??= new LookAhead(ports.clock)).failed(body.alive.seen, bodyMs);
+        if (isWrite) (lookAhead ??= new LookAhead(ports.clock)).failed(body.alive.seen, bodyMs);
       } finally {
         body.end();
         body.forgetWrites();

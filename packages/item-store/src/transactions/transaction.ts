@@ -1,7 +1,7 @@
 /* The interfaces of a store's transaction, and its dependencies. */
 import type { MaybePromise } from "@holdfast/environment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import type { Durability } from "../types/operation.ts";
+import type { Durability, Operation } from "../types/operation.ts";
 import type { GroupCommit } from "../writing/group-commit.ts";
 import type { ScanItem } from "../types/items.ts";
 import type { AttemptWeight } from "../metering/pending-calls.ts";
@@ -34,6 +34,8 @@ export interface LivingTransaction extends Transaction {
   scanLiving(scan: TransactionScan): TransactionCursor<ScanItem>;
   /** Lets this attempt commit on a full volume, by using the space that is reserved for deletions. */
   useReserve?(): void;
+  /** Makes the writes of a request a part of the commit (D51). The request is the value. */
+  enclose?(request: Operation): void;
   /** Lets watches report each write of this attempt, and not only the last one of each key. */
   keepEachWrite?(): void;
   /**

@@ -9,7 +9,7 @@ import {
   LONG_VALUE_BYTES_MAX,
   type Receipt,
 } from "@holdfast/item-store/internal";
-import { executeQueueRequest } from "@holdfast/job-queue/internal";
+import { executeQueueRequest, makeEnclosedChanges } from "@holdfast/job-queue/internal";
 import { SegmentRef } from "@holdfast/segment";
 import {
   ClosedError,
@@ -103,6 +103,7 @@ export class MemberItemStorePorts {
         server: operations,
         lane: parts.lane,
         procedure: executeQueueRequest,
+        enclosedProcedure: makeEnclosedChanges,
         directory: parts.directory,
         past: new SnapshotClient(link, manifest, (restore) => parts.runs.restore(restore)),
         lifetimes: {

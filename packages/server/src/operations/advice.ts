@@ -151,7 +151,9 @@ export class Advice {
     if (served.length > 0) return { served, parts: [], isWhole: true, isLogged: false };
     const now = this.#context.clock.now();
     for (const start of shipment.inherited ?? []) this.#policy.inherit(this.#ranges.of(start).range, now);
-    if (shipment.call !== undefined) return this.#considerCall(shipment.call.key, now);
+    const called = this.#considerCalls(shipment, now);
+    if (shipment.call !== undefined && shipment.enclosed === undefined)
+      return { isLogged: false, served: called, parts: [] };
     const uses = this.#usesOf(shipment, now);
     for (const use of uses) {
       if ((shipment.failureCount ?? 0) >= STARVING_FAILURES) this.#policy.serve(use.range, "starving", now);
@@ -159,7 +161,7 @@ export class Advice {
       this.#policy.used(rid, shipment.turn === undefined ? use : { ...use, keys: use.range }, now);
     }
     const isLogged = this.#considerLogs(uses, now);
-    if (!isLogged && !uses.some(({ range }) => this.isServed(range)))
+    if (!isLogged && shipment.enclosed === undefined && !uses.some(({ range }) => this.isServed(range)))
       return {
         isLogged,
         served: [],
@@ -174,7 +176,10 @@ export class Advice {
     }
     return {
       isLogged,
-      served: uses.filter(({ range }) => this.isServed(range)).map(({ range }) => range.start),
+      served: uses
+        .filter(({ range }) => this.isServed(range))
+        .map(({ range }) => range.start)
+        .concat(called),
       parts: [],
     };
   }
@@ -225,10 +230,11 @@ export class Advice {
    */
   #useDatasets(
     datasets: ServedDatasets,
-    { reads, ranges = [], writes, scan, call }: Shipment,
+    { reads, ranges = [], writes, scan, call, enclosed = [] }: Shipment,
   ): readonly Key[] {
     const [written, read] = [new Set<LockRange>(), new Set<LockRange>()];
-    for (const { key } of call === undefined ? writes : [call]) written.add(this.#ranges.of(key).range);
+    for (const { key } of call === undefined ? writes : [call, ...writes, ...enclosed])
+      written.add(this.#ranges.of(key).range);
     for (const { key } of reads) read.add(this.#ranges.of(key).range);
     for (const { start } of scan === undefined ? ranges : [scan]) read.add(this.#ranges.of(start).range);
     const served: Key[] = [];
@@ -240,10 +246,14 @@ export class Advice {
   }
 
   /** The server executes a procedure in any case. Its range is served so that transactions there do not take the lock away. */
-  #considerCall(key: Key, now: number): ReturnType<Advice["consider"]> {
-    const { range } = this.#ranges.of(key);
-    this.#policy.called(range, now);
-    return { isLogged: false, served: this.isServed(range) ? [range.start] : [], parts: [] };
+  #considerCalls({ call, enclosed }: Shipment, now: number): readonly Key[] {
+    if (call === undefined) return [];
+    const served: Key[] = [];
+    for (const range of new Set((enclosed ?? [call]).map(({ key }) => this.#ranges.of(key).range))) {
+      this.#policy.called(range, now);
+      if (this.isServed(range)) served.push(range.start);
+    }
+    return served;
   }
 
   /**

@@ -11,7 +11,15 @@ import type { SimulatedProcess } from "../world/process.ts";
 import { type Court, LimitJudge, LIMITS } from "./limit-judge.ts";
 import { QueueFollower } from "./queue-follower.ts";
 import { QueueJudge } from "./queue-judge.ts";
-import { addAwaitedJob, addPlainJob, addSchedule, KEEP, tick } from "./queue-producer.ts";
+import {
+  addAwaitedJob,
+  addOrder,
+  addPlainJob,
+  addSchedule,
+  auditOrder,
+  KEEP,
+  tick,
+} from "./queue-producer.ts";
 import { PAUSE_MS, type QueueRun } from "./queue-run.ts";
 import { QueueWorker } from "./queue-worker.ts";
 
@@ -25,6 +33,7 @@ const COUNT_EVERY_MS = 1000;
 
 const PLAIN_RUN_SHARE = 0.5;
 const AWAITED_SHARE = 0.8;
+const ORDER_SHARE = 0.4;
 const TICK_SHARE = 0.2;
 
 interface Seat {
@@ -42,6 +51,8 @@ export class QueueLoad {
   readonly #followers: Map<Seat, QueueFollower> = new Map();
   /** The keys of kept jobs and results at the last count. */
   #keptKeys: readonly string[] = [];
+  /** The orders that were begun, and that nobody has compared with their jobs since they have ended. */
+  readonly #orders: Map<string, { readonly process: SimulatedProcess; isOver: boolean }> = new Map();
   #countAtMs = 0;
   #untilMs: number | undefined;
   #namesCount = 0;
@@ -100,7 +111,7 @@ export class QueueLoad {
     const run = found;
     const produce = async (): Promise<void> => {
       while (!this.#isOver) {
-        await this.#despiteFaults(this.#produce(run, this.#followers.get(seat)));
+        await this.#despiteFaults(this.#produce(run, seat));
         await sleep(clock, run.random.range(0, THINK_MS_MAX));
       }
     };
@@ -139,12 +150,21 @@ export class QueueLoad {
     }
   }
 
-  async #produce(run: QueueRun, follower: QueueFollower | undefined): Promise<void> {
-    const id = `job-${(this.#namesCount += 1)}`;
-    if (follower === undefined) return await addPlainJob(run, id);
+  async #produce(run: QueueRun, seat: Seat): Promise<void> {
+    const [id, follower] = [`job-${(this.#namesCount += 1)}`, this.#followers.get(seat)];
+    if (follower === undefined)
+      return await (run.random.chance(ORDER_SHARE) ? this.#order(run, seat, id) : addPlainJob(run, id));
     if (run.judge.left.length >= BACKLOG_MAX) return;
     if (run.random.chance(TICK_SHARE)) return await tick(run);
     await (run.random.chance(AWAITED_SHARE) ? addAwaitedJob(run, id, follower) : addPlainJob(run, id));
+  }
+
+  async #order(run: QueueRun, { process }: Seat, id: string): Promise<void> {
+    const order = { process, isOver: false };
+    this.#orders.set(id, order);
+    await addOrder(run, id).finally(() => (order.isOver = true));
+    for (const [other, { isOver, process: its }] of this.#orders)
+      if ((isOver || its.isDead) && this.#orders.delete(other)) await auditOrder(run, other);
   }
 
   #work(run: QueueRun, { process }: Seat): Promise<void> {

@@ -1,7 +1,16 @@
 /* Adds and changes jobs. Some are added in a transaction, or are too long to be shipped, so that other members take the lock from the server. */
-import { sleep } from "@holdfast/environment";
-import { procedureItemsOf } from "@holdfast/item-store/internal";
-import { askQueue, type Change, changeJobs, Changes, type NewJob } from "@holdfast/job-queue/internal";
+import { sleep, utf8 } from "@holdfast/environment";
+import { portOf, runAttempts, TransactionPort } from "@holdfast/item-store/internal";
+import {
+  askQueue,
+  type Change,
+  changeJobs,
+  dataKey,
+  EnclosedChanges,
+  HEAD_KEY,
+  indexQueue,
+  type NewJob,
+} from "@holdfast/job-queue/internal";
 import type { QueueFollower } from "./queue-follower.ts";
 import type { QueueRun } from "./queue-run.ts";
 
@@ -22,6 +31,8 @@ const LATE_MS_MAX = 1000;
 const LONG_LENGTH = 270_000;
 const LONG_SHARE = 0.02;
 const TRANSACTION_SHARE = 0.2;
+const NAMED_SHARE = 0.5;
+const COUNTED_SHARE = 0.3;
 const DELAYED_SHARE = 0.2;
 const REMOVED_SHARE = 0.3;
 const PROMOTED_SHARE = 0.25;
@@ -31,6 +42,25 @@ const LATE_SHARE = 0.25;
 export async function addPlainJob(run: QueueRun, id: string): Promise<void> {
   await run.judge.adding(id, () => add(run, drawJob(run, id)));
   if (run.random.chance(REMOVED_SHARE)) await run.judge.removing(id, () => ship(run, { remove: id }));
+}
+
+/** Stores an order together with its job. Some orders count themselves, so that their transactions conflict. */
+export async function addOrder(run: QueueRun, id: string): Promise<void> {
+  const { judge, random } = run;
+  const [isNamed, isCounted] = [random.chance(NAMED_SHARE), random.chance(COUNTED_SHARE)];
+  await judge.adding(id, () =>
+    addWithin(run, { ...drawJob(run, id), isNamed }, async (transaction) => {
+      transaction.put(orderKey(id), id, {});
+      if (isCounted) await transaction.increment("count", 1, {});
+    }),
+  );
+}
+
+/** Checks that an order and its job are both stored, or neither, whatever has become of its process. */
+export async function auditOrder({ items, court }: QueueRun, id: string): Promise<void> {
+  const [order, job] = await items.transaction((all) => all.getMany([orderKey(id), dataKey(id)]));
+  if (order === undefined && job !== undefined) court.complain(`the job ${id} has no order`);
+  if (order !== undefined && job === undefined) court.complain(`the order ${id} has no job`);
 }
 
 /** Adds a job that is kept, and lets the follower wait for it. */
@@ -56,6 +86,10 @@ export async function tick({ items }: QueueRun): Promise<void> {
     await ask("tick", { seen, timesMs: [seen.nextAtMs], nextAtMs: seen.nextAtMs + 1 });
 }
 
+function orderKey(id: string): string {
+  return `order/${id}`;
+}
+
 function drawJob({ random, clock }: QueueRun, id: string): NewJob {
   const isDelayed = random.chance(DELAYED_SHARE);
   return {
@@ -77,16 +111,30 @@ async function addAndPromote(run: QueueRun, job: NewJob): Promise<boolean> {
 }
 
 function add(run: QueueRun, job: NewJob): Promise<boolean> {
-  const { items, clock, random } = run;
-  if (!random.chance(TRANSACTION_SHARE)) return ship(run, { add: job });
-  return items.as("text").transaction(async (transaction) => {
-    const changes = new Changes(
-      procedureItemsOf(transaction, { nowMs: clock.wallMs(), useReserve: () => {} }),
-    );
-    const isNew = await changes.make({ add: job });
-    await changes.finish();
-    return isNew;
-  });
+  return run.random.chance(TRANSACTION_SHARE) ? addWithin(run, job, () => {}) : ship(run, { add: job });
+}
+
+/** Adds a job in a transaction, as `open` does. `more` makes its other calls. */
+function addWithin(
+  { items, clock }: QueueRun,
+  job: NewJob,
+  more: (transaction: TransactionPort) => unknown,
+): Promise<boolean> {
+  const port = portOf(items);
+  const body = async (transaction: TransactionPort): Promise<boolean> => {
+    const changes = new EnclosedChanges({
+      nowMs: clock.wallMs(),
+      read: async (keys) =>
+        (await transaction.getMany(keys, undefined)).map((value) => value && utf8.decode(value)),
+      peek: (keys) => items.as("text").getMany(keys),
+      index: () => indexQueue(askQueue(items)),
+    });
+    const { isMade, request } = await changes.forecast({ add: job });
+    if (request !== undefined) transaction.enclose({ key: HEAD_KEY, request });
+    await more(transaction);
+    return isMade;
+  };
+  return runAttempts(port.store, (attempt) => body(new TransactionPort(attempt, port)), undefined);
 }
 
 async function ship({ items }: QueueRun, change: Change): Promise<boolean> {

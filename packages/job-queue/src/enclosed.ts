@@ -1,0 +1,87 @@
+/*
+ * Changes of jobs within the transaction of a user (Q32 in docs/internals/protocols/queues.md).
+ *
+ * All producers and workers write the state records, so a transaction that had read them would conflict with them all. Instead it forecasts
+ * the result of each change, and encloses the change in its commit. The server makes it there, and checks the forecast.
+ */
+import { encodeJson } from "@holdfast/environment/internal";
+import type { ProcedureItems, TextReads } from "@holdfast/item-store/internal";
+import { type Change, Changes, chosenIdOf, lacksIndex } from "./changes.ts";
+import { dataKey, HEAD_KEY, INDEX_KEY, LATER_KEY, parsed, TAIL_KEY, TICKS_KEY } from "./records.ts";
+
+/** A change, and whether the transaction was told that it has an effect. */
+type Enclosed = readonly [change: Change, isMade: boolean];
+
+/** The head is read before the tail, or a job that the transaction has just added could seem to be active. */
+const STATE_KEYS = [HEAD_KEY, TAIL_KEY, LATER_KEY, TICKS_KEY];
+
+/** The ways of one attempt of a transaction to a queue. */
+export interface EnclosingPorts {
+  readonly nowMs: number;
+  /** Reads within the transaction. */
+  readonly read: TextReads["getMany"];
+  /** Reads beside the transaction, which then does not depend on these items. */
+  readonly peek: TextReads["getMany"];
+  /** Completes the index by id. */
+  readonly index: () => Promise<void>;
+}
+
+/** The changes of one attempt of a transaction in one queue. It makes them in memory, only to learn their results. */
+export class EnclosedChanges {
+  readonly #ports: EnclosingPorts;
+  readonly #items: ProcedureItems;
+  readonly #changes: Changes;
+  readonly #written: Map<string, string | undefined> = new Map();
+  #states: readonly (string | undefined)[] | undefined;
+
+  constructor(ports: EnclosingPorts) {
+    this.#ports = ports;
+    this.#items = {
+      nowMs: ports.nowMs,
+      getMany: (keys) => this.#getMany(keys),
+      scan: () => Promise.reject(new TypeError("a change of a job reads no range")),
+      put: (key, value) => void this.#written.set(key, value),
+      delete: (key) => void this.#written.set(key, undefined),
+      useReserve: () => {},
+    };
+    this.#changes = new Changes(this.#items);
+  }
+
+  /** Tells whether the change will have an effect, and gives the request that the commit must enclose. Await it before the next change. */
+  async forecast(
+    change: Change,
+  ): Promise<{ readonly isMade: boolean; readonly request: string | undefined }> {
+    if (await lacksIndex(this.#items, [change])) await this.#ports.index();
+    const isMade = await this.#changes.make(change);
+    // Whether an id is taken follows from the transaction's own reads, so that refusal needs no write.
+    const isRefused =
+      !isMade && "add" in change && change.add.replaces !== true && change.add.runsAgain !== true;
+    return { isMade, request: isRefused ? undefined : encodeJson([change, isMade] satisfies Enclosed) };
+  }
+
+  async #getMany(keys: readonly string[]): Promise<readonly (string | undefined)[]> {
+    const { read, peek } = this.#ports;
+    const texts: (string | undefined)[] = [];
+    for (const key of keys) {
+      if (this.#written.has(key)) texts.push(this.#written.get(key));
+      else if (!STATE_KEYS.includes(key)) texts.push((await (key === INDEX_KEY ? peek : read)([key]))[0]);
+      else texts.push((this.#states ??= await peek(STATE_KEYS))[STATE_KEYS.indexOf(key)]);
+    }
+    return texts;
+  }
+}
+
+/** Makes the changes that transactions have enclosed in one commit. False if one has another result than its forecast. */
+export async function makeEnclosedChanges(
+  items: ProcedureItems,
+  requests: readonly string[],
+): Promise<boolean> {
+  const enclosed = requests.map((text) => parsed<Enclosed>(text));
+  const ids = enclosed.flatMap(([change]) => chosenIdOf(change));
+  // Prefetches the keys in one call.
+  if (ids.length > 1) await items.getMany(ids.map(dataKey));
+  const changes = new Changes(items);
+  for (const [change, isMade] of enclosed) if ((await changes.make(change)) !== isMade) return false;
+  await changes.finish();
+  return true;
+}
