@@ -7,7 +7,7 @@ import { open } from "holdfast";
 const [folder, name = hostname()] = process.argv.slice(2);
 const stopping = new AbortController();
 // The first process of a container gets only the signals that it handles.
-for (const stop of ["SIGTERM", "SIGINT"]) process.once(stop, () => stopping.abort());
+for (const stop of ["SIGTERM", "SIGINT"]) process.on(stop, () => stopping.abort());
 
 const db = await open(folder, { encoding: "text", volume: { name, lockLeaseMs: 2000 } });
 const announce = (state) => db.put(`instances/${name}`, state, { ephemeral: true });

@@ -50,7 +50,7 @@ app.get("/mail/events", async (_, response) => {
 const server = app.listen(Number(PORT), "127.0.0.1", () => console.log(`port ${server.address().port}`));
 
 // pm2 sends SIGINT at a reload. Requests and jobs under way are finished first.
-process.once("SIGINT", () => {
+process.on("SIGINT", () => {
   // A busy connection would otherwise stay open for further requests.
   server.prependListener("request", (_, response) => response.setHeader("connection", "close"));
   // The server waits for every response. So end the streams, and cut the clients that hang.

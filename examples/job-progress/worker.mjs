@@ -22,8 +22,8 @@ const worker = primes.work(async (job) => {
 worker.on("completed", (job, { count }) => console.log(`${job.id} found ${count} primes`));
 worker.on("failed", (job, error) => console.log(`${job.id} failed: ${error.message}`));
 
-// The running job ends first. A second Ctrl-C ends the process at once.
-process.once("SIGINT", () => db.close());
+// The running job ends first. Under `npm start`, one Ctrl-C arrives twice, so the listener stays.
+process.on("SIGINT", () => db.close());
 
 function isPrime(number) {
   for (let divisor = 2; divisor * divisor <= number; divisor += 1) if (number % divisor === 0) return false;

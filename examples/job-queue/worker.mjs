@@ -13,5 +13,5 @@ reports.work(async ({ data, signal }) => {
 });
 console.log("waiting");
 
-// The running job ends first. A second Ctrl-C ends the process at once.
-process.once("SIGINT", () => db.close());
+// The running job ends first. Under `npm start`, one Ctrl-C arrives twice, so the listener stays.
+process.on("SIGINT", () => db.close());

@@ -43,7 +43,7 @@ app.post(
 );
 const server = app.listen(Number(process.env.PORT), "127.0.0.1");
 
-process.once("SIGINT", () => {
+process.on("SIGINT", () => {
   // A busy connection would otherwise stay open for further requests.
   server.prependListener("request", (_, response) => response.setHeader("connection", "close"));
   server.close(() => void db.close().then(() => process.exit(0)));
