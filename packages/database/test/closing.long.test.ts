@@ -324,6 +324,7 @@ table("a queue", {
     failed: async (mail) => (await mail.failed()).length === COUNT,
     retry: (mail) => mail.retry(FIRST),
     remove: (mail) => mail.remove(FIRST),
+    cancel: (mail) => mail.cancel("later"),
     clean: async (mail) => (await mail.clean("failed")) === COUNT,
     updateData: (mail) => mail.updateData(FIRST, 1),
     promote: (mail) => mail.promote("later"),

@@ -61,8 +61,9 @@ export async function changeJobs(
   changes: readonly Change[],
   signal?: AbortSignal,
 ): Promise<readonly boolean[]> {
+  const verb = changes.some((each) => "cancel" in each) ? "cancel" : "change";
   for (;;) {
-    const { reply } = await ask("change", changes, { signal });
+    const { reply } = await ask(verb, changes, { signal });
     if (reply !== UNINDEXED) return Array.from(reply, (digit) => digit === "1");
     await indexQueue(ask, signal);
   }

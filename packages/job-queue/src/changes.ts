@@ -1,6 +1,7 @@
 /* How jobs enter a queue, and how programs change them. The server runs this code, and a transaction forecasts its results with it. */
 import { encodeJson } from "@holdfast/environment/internal";
 import type { ProcedureItems, TextReads } from "@holdfast/item-store/internal";
+import { takeFromWorker } from "./cancel.ts";
 import { Events } from "./events.ts";
 import { Lines } from "./lines.ts";
 import { type JobState, type Located, locate, stateByHead, stateByKey } from "./locate.ts";
@@ -57,6 +58,7 @@ export interface DataUpdate {
 export type Change =
   | { readonly add: NewJob }
   | { readonly remove: string }
+  | { readonly cancel: string }
   | { readonly retry: string }
   | { readonly promote: string }
   | DataUpdate;
@@ -72,6 +74,7 @@ export function idOf(change: Change): string {
   if ("add" in change) return change.add.id;
   if ("update" in change) return change.update;
   if ("promote" in change) return change.promote;
+  if ("cancel" in change) return change.cancel;
   return "remove" in change ? change.remove : change.retry;
 }
 
@@ -122,6 +125,7 @@ export class Changes {
     if ("add" in change) return this.#add(change.add);
     if ("update" in change) return this.#update(change);
     if ("promote" in change) return this.#promote(change.promote);
+    if ("cancel" in change) return this.#cancel(change.cancel);
     return "remove" in change ? this.#remove(change.remove) : this.#retry(change.retry);
   }
 
@@ -153,15 +157,28 @@ export class Changes {
   async #remove(id: string): Promise<boolean> {
     const [job, state] = (await this.#isTaken(id)) ? await this.#find(id) : [];
     if (job === undefined || state === "active") return false;
-    if (job.ending === undefined) {
-      await this.#takeOut(job, state);
-      this.#items.delete(dataKey(id));
-      this.#items.delete(pointerKey(id));
-    } else await this.#retention.discard(job.ending);
+    await this.#delete(job, state);
     // The stored outcome of an earlier job with this id must not be mistaken for this job's outcome.
     if ((await this.#items.getMany([goneKey(id)]))[0] !== undefined) this.#items.delete(goneKey(id));
     this.#events.tell({ type: "removed", id, atMs: this.#items.nowMs });
     return true;
+  }
+
+  async #cancel(id: string): Promise<boolean> {
+    const [job, state] = (await this.#isTaken(id)) ? await this.#find(id) : [];
+    if (job === undefined || state === "completed") return false;
+    await this.#delete(job, state);
+    const event = { type: "removed", id, atMs: this.#items.nowMs, isCancelled: true } as const;
+    await this.#retention.keepOutcome(event);
+    this.#events.tell(event);
+    return true;
+  }
+
+  async #delete(job: Located, state: JobState | undefined): Promise<void> {
+    if (job.ending !== undefined) return await this.#retention.discard(job.ending);
+    await this.#takeOut(job, state);
+    this.#items.delete(dataKey(job.ticket.id));
+    this.#items.delete(pointerKey(job.ticket.id));
   }
 
   async #retry(id: string): Promise<boolean> {
@@ -262,6 +279,7 @@ export class Changes {
       unset: unset.length === 0 ? undefined : unset,
       keepCompleted,
       keepFailed,
+      declined: ticket.declined?.filter((name) => name === "keepIdMs" || rules.declined?.includes(name)),
       hasSuccessor: undefined,
     };
     this.#rewrite({ key, ticket: renewed }, text);
@@ -277,9 +295,10 @@ export class Changes {
     );
   }
 
-  /** Deletes the ticket of a job that is not active, with its successor. */
+  /** Deletes the ticket of a job, with its successor. */
   async #takeOut({ key, ticket, ending }: Located, state: JobState | undefined): Promise<void> {
     if (ticket.hasSuccessor === true) for (const other of successorKeys(ticket.id)) this.#items.delete(other);
+    if (state === "active") return await takeFromWorker(this.#items, this.#states, key);
     await (ending === undefined ? this.#leaveLine(key, state) : this.#retention.takeOut(ending));
   }
 

@@ -20,6 +20,7 @@ import {
   goneKey,
   type JobTicket,
   laterKey,
+  newestFailedKey,
   type Placed,
   pointerKey,
   type Reason,
@@ -222,7 +223,7 @@ export class Endings {
   }
 
   async #fail(job: Placed, whole: Reason): Promise<void> {
-    const { items, head, retention, events } = this.#parts;
+    const { items, head, retention, events, isFull } = this.#parts;
     const { id, keepFailed, hasSuccessor } = job.ticket;
     const [key, failedAtMs] = [failedKey(id), items.nowMs];
     const number =
@@ -237,6 +238,10 @@ export class Endings {
     items.delete(job.key);
     items.put(key, recordText(key, failure));
     head.failedCount += 1;
+    if (!isFull) {
+      items.put(newestFailedKey(failure), "null");
+      this.hasGrown = true;
+    }
     if (number !== undefined) await retention.keep(failure);
   }
 

@@ -24,7 +24,11 @@ export type JobEvent<Result = unknown> = { readonly id: string; readonly atMs: n
   | ({ readonly type: "failed"; readonly runsAgain?: true | undefined } & Reason)
   | { readonly type: "delayed"; readonly dueAtMs: number }
   | { readonly type: "returned" }
-  | { readonly type: "removed" }
+  | {
+      readonly type: "removed";
+      /** True if `cancel` has removed the job. */
+      readonly isCancelled?: true | undefined;
+    }
   | { readonly type: "missed" }
 );
 

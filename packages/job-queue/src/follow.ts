@@ -9,7 +9,8 @@ import type { Successor } from "./changes.ts";
 import { type EventBatch, lastSerialOf, outcomeEventOf, type StoredEvent } from "./events.ts";
 import { indexJobs } from "./index-jobs.ts";
 import { locate } from "./locate.ts";
-import { EVENTS_KEY, goneKey, parsed, required, successorKeys } from "./records.ts";
+import { EVENTS_KEY, goneKey, type JobTicket, parsed, required, successorKeys } from "./records.ts";
+import { withQueueRules } from "./queue-rules.ts";
 import { States } from "./states.ts";
 
 /** The current status of a job. */
@@ -58,6 +59,12 @@ async function beginEvents(items: ProcedureItems): Promise<0> {
   return 0;
 }
 
+async function willBeKept(items: ProcedureItems, ticket: JobTicket): Promise<boolean> {
+  if (ticket.keepCompleted !== undefined) return true;
+  const { head } = await new States(items).read("head");
+  return withQueueRules(ticket, head.rules).keepCompleted !== undefined;
+}
+
 async function sight(items: ProcedureItems, id: string): Promise<Sighting> {
   const job = await locate(items, id);
   if (job === undefined) {
@@ -71,7 +78,7 @@ async function sight(items: ProcedureItems, id: string): Promise<Sighting> {
   const last = hasSuccessor === true ? required<Successor>(key, (await items.getMany([key]))[0]) : job;
   return {
     isKnown: true,
-    isKept: last.ticket.keepCompleted !== undefined,
+    isKept: await willBeKept(items, last.ticket),
     hasSuccessor,
     event: progress === undefined ? undefined : { type: "progress", id, atMs: items.nowMs, progress },
   };

@@ -8,6 +8,7 @@ export type { Sighting, Sightings } from "./follow.ts";
 export { type LimitChange, limitsOf, type QueueLimits } from "./limits.ts";
 export * from "./listing.ts";
 export * from "./locate.ts";
+export type { NamedRules } from "./queue-rules.ts";
 export * from "./records.ts";
 export * from "./requests.ts";
 export { type DueSchedule, SETBACK_MS_MAX, type Tick } from "./schedules.ts";

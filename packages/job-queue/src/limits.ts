@@ -136,6 +136,11 @@ export class Throttle {
     return true;
   }
 
+  /** Records that a worker has no roster any more, so no `reclaim` will start the windows of its jobs. A deadline does that by itself. */
+  forsake(worker: string): void {
+    if (this.#head.limits?.rate?.beginByMs?.[worker] === undefined) this.begun(worker, 0);
+  }
+
   /** Stops all workers from taking jobs for `delayMs`. */
   hold(delayMs: number): void {
     const limits = (this.#head.limits ??= {});

@@ -3,7 +3,7 @@
  * changes meanwhile may be left out of a list.
  */
 import { invalidCursor, utf8 } from "@holdfast/environment/internal";
-import { type TextReads, USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
+import { type TextItem, type TextReads, USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
 import { prioritiesOf } from "./lines.ts";
 import { type JobState, type Located, locate, stateByHead, stateByKey } from "./locate.ts";
 import {
@@ -13,10 +13,14 @@ import {
   type Ending,
   endOf,
   FAILED_PREFIX,
+  failedKey,
+  type Failure,
   HEAD_KEY,
   type JobTicket,
   LATER_KEY,
   laterPrefix,
+  NEWEST_FAILED_PREFIX,
+  newestFailedKey,
   numberIn,
   parsed,
   readyKey,
@@ -108,6 +112,8 @@ export interface PageRequest {
    * jobs that are stored in the queue's format 3.
    */
   readonly lengthMax?: number | undefined;
+  /** If true, failed jobs come newest first, and not by id. */
+  readonly isNewestFirst?: boolean | undefined;
 }
 
 /** An ordered part of a job list. A list consists of its sections in descending order of rank. */
@@ -152,12 +158,13 @@ export async function findJob(
 /** Waiting jobs come in the order in which they would start, delayed ones by priority and time, and the others by id. */
 export async function listJobs(
   items: TextReads,
-  { state, cursor, limit, nowMs = -Infinity, lengthMax = Infinity }: PageRequest,
+  { state, cursor, limit, nowMs = -Infinity, lengthMax = Infinity, isNewestFirst }: PageRequest,
 ): Promise<StoredPage> {
   const [rank, from] = cursor === undefined ? [Infinity, ""] : placeOf(cursor, state);
   const found: { readonly job: Located; readonly rank: number }[] = [];
   let passedCount = 0;
-  for (const section of await sectionsOf(items, state)) {
+  const isByTime = state === "failed" && isNewestFirst === true;
+  for (const section of isByTime ? newestFailedSections(items) : await sectionsOf(items, state)) {
     let start = section.rank === rank ? from : "";
     while (section.rank <= rank && found.length <= limit) {
       const jobs = await section.read(start, limit + 1 - found.length + Math.min(passedCount, AHEAD_MAX));
@@ -259,6 +266,52 @@ async function sectionsOf(items: TextReads, state: JobState): Promise<readonly S
     return waitingSections(items, await items.getMany([HEAD_KEY, TAIL_KEY, LATER_KEY]))[state];
   const keys = (await listRosters(items)).flatMap((roster) => roster.keys).sort();
   return [listed(items, 0, (from) => keys.filter((key) => key >= from))];
+}
+
+/**
+ * The failed jobs that have a place among the newest, and then the others by id. A full database and the servers up to 0.7 write no such
+ * place, and those servers delete none.
+ */
+function newestFailedSections(items: TextReads): readonly Section[] {
+  const placed = filtered(items, 1, NEWEST_FAILED_PREFIX, async (rows) => {
+    const texts = await items.getMany(rows.map(({ key }) => failedKey(key.split("/").slice(3).join("/"))));
+    return rows.flatMap(({ key }, index) => {
+      const ending = parsed<Failure>(texts[index]);
+      return ending !== undefined && newestFailedKey(ending) === key
+        ? { key, ticket: ending.ticket, ending }
+        : [];
+    });
+  });
+  const others = filtered(items, 0, FAILED_PREFIX, async (rows) => {
+    const places = await items.getMany(rows.map(({ value }) => newestFailedKey(parsed<Failure>(value))));
+    return rows.flatMap(({ key, value }, index) =>
+      places[index] === undefined ? locatedOf(key, value) : [],
+    );
+  });
+  return [placed, others];
+}
+
+/** A part of a job list for which only some of the rows with a key prefix stand. */
+function filtered(
+  items: TextReads,
+  rank: number,
+  prefix: string,
+  jobsOf: (rows: readonly TextItem[]) => Promise<readonly Located[]>,
+): Section {
+  return {
+    rank,
+    async read(start, limit) {
+      const jobs: Located[] = [];
+      let from = start.startsWith(prefix) ? start : prefix;
+      for (let count = limit; jobs.length < limit; count = AHEAD_MAX) {
+        const rows = await items.scan({ from, to: endOf(prefix), limit: count });
+        for (const job of await jobsOf(rows)) jobs.push(job);
+        if (rows.length < count) break;
+        from = `${rows.at(-1)?.key}\0`;
+      }
+      return jobs.slice(0, limit);
+    },
+  };
 }
 
 /**

@@ -17,6 +17,9 @@ export interface KeepRule {
   readonly count?: number | undefined;
 }
 
+/** The rules that keep a job, or its id, after its end. */
+export type KeepRuleName = "keepIdMs" | "keepCompleted" | "keepFailed";
+
 /** How a job is run, retried and remembered. */
 export interface Rules {
   readonly attempts: number;
@@ -31,6 +34,8 @@ export interface Rules {
   readonly keepFailed?: KeepRule | undefined;
   /** The rules that the producer has not named. They have their defaults here, which the queue's rules replace at the first start. */
   readonly unset?: readonly ("attempts" | "backoffMs")[] | undefined;
+  /** The rules for keeping that the producer has named with their defaults. The queue's rules replace the other ones that have their defaults. */
+  readonly declined?: readonly KeepRuleName[] | undefined;
 }
 
 /** A job without its data. */
@@ -201,6 +206,9 @@ export const COMPLETED_PREFIX: string = "q/completed/";
 /** The key prefix of failed jobs. */
 export const FAILED_PREFIX: string = "q/failed/";
 
+/** The prefix of the keys that order the failed jobs, newest first. */
+export const NEWEST_FAILED_PREFIX: string = "q/failed-at/";
+
 /** The key prefix of schedules. */
 export const SCHEDULE_PREFIX: string = "q/schedule/";
 
@@ -330,6 +338,11 @@ export function failedKey(id: string): string {
   return FAILED_PREFIX + id;
 }
 
+/** The key of a failed job's place among the newest. Its number falls as the time rises. */
+export function newestFailedKey({ ticket, failedAtMs }: Failure): string {
+  return `${NEWEST_FAILED_PREFIX}${sortable(10 ** NUMBER_DIGITS - 1 - Math.floor(failedAtMs))}/${ticket.id}`;
+}
+
 /** The key of a completed job. */
 export function completedKey(id: string): string {
   return COMPLETED_PREFIX + id;
@@ -353,6 +366,11 @@ export function markPrefix(gauge: Gauge): string {
 /** The key of a worker's roster. */
 export function rosterKey(worker: string): string {
   return `q/claim/${worker}`;
+}
+
+/** The key that tells a worker that the job with this key was cancelled. */
+export function noticeKey(worker: string, key: string): string {
+  return `q/cancelled/${worker}/${key}`;
 }
 
 /** The key of a schedule. */

@@ -22,6 +22,8 @@ import { type Reclaim, reclaim, renew, type Step, step, type StepRequest, type T
 export interface QueueRequests {
   /** The reply has one digit per change: 1 if the change had an effect. */
   readonly change: readonly [readonly Change[], string];
+  /** The same, if a change is a `cancel`. A server of 0.7 declines this request, so the caller executes it. It would misread a `change`. */
+  readonly cancel: QueueRequests["change"];
   readonly step: readonly [StepRequest, Step];
   readonly renew: readonly [Omit<Reclaim, "error">, null];
   readonly reclaim: readonly [Reclaim, readonly TakenJob[]];
@@ -51,6 +53,7 @@ type Handlers = {
 
 const HANDLERS: Handlers = {
   change,
+  cancel: change,
   step,
   renew,
   reclaim,

@@ -8,7 +8,7 @@
  */
 import { encodeJson } from "@holdfast/environment/internal";
 import type { ProcedureItems } from "@holdfast/item-store/internal";
-import { outcomeEventOf } from "./events.ts";
+import { outcomeEventOf, type StoredEvent } from "./events.ts";
 import {
   completedKey,
   dataKey,
@@ -19,6 +19,7 @@ import {
   goneKey,
   type KeepRule,
   markPrefix,
+  newestFailedKey,
   numberIn,
   parsed,
   pointerKey,
@@ -83,6 +84,7 @@ export class Retention {
     for (const { key } of marksOf(ending)) this.#items.delete(key);
     if ("failedAtMs" in ending) {
       this.#items.delete(failedKey(id));
+      this.#items.delete(newestFailedKey(ending));
       (await this.#states.read("head")).head.failedCount -= 1;
       return this.#states.changed("head");
     }
@@ -97,6 +99,13 @@ export class Retention {
     await this.takeOut(ending);
     if ("failedAtMs" in ending) this.#items.delete(pointerKey(id));
     releaseId(this.#items, id, "failedAtMs" in ending ? 0 : keepIdMs - this.#ageMsOf(ending));
+  }
+
+  /** Keeps the last event of a job that is deleted at its end, for the waits that begin just after it. */
+  async keepOutcome(event: StoredEvent): Promise<void> {
+    // Only in a queue with this state does a job that completes delete the outcome of an earlier job with its id.
+    await this.#change();
+    this.#items.put(goneKey(event.id), encodeJson(event), OUTCOME_MS_MIN);
   }
 
   /** Deletes a batch of expired jobs. Returns the milliseconds until more may expire, or undefined if none expires by age. */

@@ -4,7 +4,16 @@
  */
 import { encodeJson } from "@holdfast/environment/internal";
 import type { ProcedureItems } from "@holdfast/item-store/internal";
-import { type Gauge, HEAD_KEY, INDEX_KEY, LATER_KEY, parsed, TAIL_KEY, TICKS_KEY } from "./records.ts";
+import {
+  type Gauge,
+  HEAD_KEY,
+  INDEX_KEY,
+  type KeepRule,
+  LATER_KEY,
+  parsed,
+  TAIL_KEY,
+  TICKS_KEY,
+} from "./records.ts";
 import type { Returned } from "./returned.ts";
 
 /** A map from priority to a number. */
@@ -31,11 +40,14 @@ export interface Head {
   rules?: QueueRules | undefined;
 }
 
-/** The rules of the worker that has started last. They apply to the jobs that do not name their own. */
+/** The rules that workers have stored. They apply to the jobs that do not name their own. */
 export interface QueueRules {
   readonly attempts?: number | undefined;
   readonly backoffMs?: number | undefined;
   readonly timeoutMs?: number | undefined;
+  readonly keepIdMs?: number | undefined;
+  readonly keepCompleted?: KeepRule | undefined;
+  readonly keepFailed?: KeepRule | undefined;
 }
 
 /** The state of the jobs that are kept by a rule. */

@@ -6,17 +6,19 @@
  */
 import { encodeJson } from "@holdfast/environment/internal";
 import type { ProcedureItems } from "@holdfast/item-store/internal";
+import { readNotices } from "./cancel.ts";
 import { Endings, type Outcome } from "./endings.ts";
 import { Events } from "./events.ts";
 import { Throttle } from "./limits.ts";
 import { Lines } from "./lines.ts";
-import { setQueueRules, withQueueRules } from "./queue-rules.ts";
+import { type NamedRules, setQueueRules, withQueueRules } from "./queue-rules.ts";
 import {
   dataKey,
   type JobTicket,
   numberIn,
   parsed,
   type Placed,
+  recordText,
   required,
   type Roster,
   rosterKey,
@@ -64,8 +66,8 @@ export interface StepRequest {
   readonly solo: "take" | "wait" | "pass";
   readonly isRenewalDue: boolean;
   readonly isFull?: boolean | undefined;
-  /** Replaces the rules of the queue before any job is taken. */
-  readonly rules?: QueueRules | undefined;
+  /** Replaces these rules of the queue before any job is taken. */
+  readonly rules?: NamedRules | undefined;
 }
 
 /** A job that a worker has taken. */
@@ -85,10 +87,12 @@ export interface TakenJob extends Pick<JobTicket, "id" | "timeoutMs" | "schedule
 export interface Step {
   /** The keys of running jobs that the worker's roster no longer holds. */
   readonly lost: readonly string[];
+  /** The keys of the lost or ended jobs that were cancelled. Their outcomes have not counted. */
+  readonly cancelled?: readonly string[] | undefined;
   readonly taken: readonly TakenJob[];
   readonly isRenewed: boolean;
   /**
-   * True if the roster no longer held all ended jobs. Either they were reclaimed, or an earlier execution of this step
+   * True if the roster no longer held all ended jobs that were not cancelled. Either they were reclaimed, or an earlier execution of this step
    * ended them and deleted the roster.
    */
   readonly isDisowned?: true | undefined;
@@ -132,13 +136,18 @@ export async function step(items: ProcedureItems, request: StepRequest): Promise
   if (request.rules !== undefined) await setQueueRules(work.states, request.rules);
   const held = new Set(work.roster?.keys);
   const isRepeated = work.roster?.step === number;
+  // The first execution of a repeated step may have taken a new job with the key of a cancelled one.
+  const reported = [...request.running, ...request.ended.map(({ key }) => key)];
+  const doubted = isRepeated ? reported : reported.filter((key) => !held.has(key));
+  const cancelled = doubted.length === 0 ? [] : await readNotices(items, request, doubted);
   const progress = isRepeated ? [] : (request.progress?.filter(({ key }) => held.has(key)) ?? []);
   if (progress.length > 0) await work.report(progress);
-  const ended = isRepeated ? [] : request.ended.filter(({ key }) => held.delete(key));
-  const isDisowned = isRepeated ? work.roster?.isDisowned : ended.length < request.ended.length || undefined;
+  const outcomes = request.ended.filter(({ key }) => !cancelled.includes(key));
+  const ended = isRepeated ? [] : outcomes.filter(({ key }) => held.delete(key));
+  const isDisowned = isRepeated ? work.roster?.isDisowned : ended.length < outcomes.length || undefined;
   await work.end(ended);
-  const lost = request.running.filter((key) => !held.has(key));
-  const kept = request.running.filter((key) => held.delete(key));
+  const lost = request.running.filter((key) => !held.has(key) || cancelled.includes(key));
+  const kept = request.running.filter((key) => !cancelled.includes(key) && held.delete(key));
   const unstarted = await work.tickets([...held]);
   const mayBegin = throttle.begun(worker, Math.min(unbegunCount, kept.length) + unstarted.length);
   const fresh = mayBegin ? await work.take(request, request.wantedCount - unstarted.length) : [];
@@ -158,6 +167,7 @@ export async function step(items: ProcedureItems, request: StepRequest): Promise
     isOpen && atMs !== Infinity ? atMs - items.nowMs : undefined;
   return {
     lost,
+    cancelled: cancelled.length === 0 ? undefined : cancelled,
     taken: await withData(items, taken, head.rules),
     isRenewed,
     isDisowned,
@@ -270,7 +280,7 @@ class RosterWork {
   }
 
   /** Takes jobs for the worker. Jobs that any worker has lost or given back go first. */
-  async take({ solo }: StepRequest, wantedCount: number): Promise<readonly Placed[]> {
+  async take({ solo, isFull }: StepRequest, wantedCount: number): Promise<readonly Placed[]> {
     const head = this.#head;
     const count = Math.min(wantedCount, this.throttle.roomCount);
     const isSolo = solo !== "pass" && head.returned.some((job) => job.isSolo);
@@ -281,7 +291,10 @@ class RosterWork {
       .map(({ key }) => key);
     const returned = await this.#lines.takeReturned(head, keys);
     const others = solo === "take" ? [] : await this.#lines.take(count - keys.length);
-    const taken = [...returned, ...others].map((job) => withQueueRules(this.#items, job, head.rules));
+    // A job that is kept needs space which its ticket has not reserved.
+    const rules =
+      isFull === true ? { ...head.rules, keepCompleted: undefined, keepFailed: undefined } : head.rules;
+    const taken = [...returned, ...others].map((job) => this.#withRules(job, rules));
     head.activeCount += taken.length;
     for (const { ticket } of taken)
       this.#events?.tell({
@@ -311,6 +324,16 @@ class RosterWork {
     this.states.save();
     // The reserved space suffices, because rosters, events and the head grow only with the number of concurrent jobs.
     if (!this.#endings.hasGrown) this.#items.useReserve();
+  }
+
+  #withRules(job: Placed, rules: QueueRules | undefined): Placed {
+    const { key, ticket: former } = job;
+    const ticket = withQueueRules(former, rules);
+    if (ticket === former) return job;
+    this.#items.put(key, recordText(key, ticket));
+    this.#endings.hasGrown ||=
+      ticket.keepCompleted !== former.keepCompleted || ticket.keepFailed !== former.keepFailed;
+    return { key, ticket };
   }
 }
 

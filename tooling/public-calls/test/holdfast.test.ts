@@ -363,11 +363,15 @@ testRefusals({
 
 const jobId = argument("id", "id", "text");
 const rate = { max: 1, durationMs: 1000 };
-const keepRules = ["keepCompleted", "keepFailed"].map((rule) => argument(rule, { count: 1 }, "undefined"));
+const keepRules = [
+  argument("keepCompleted", { count: 1 }, "undefined"),
+  argument("keepFailed", { count: 1 }, "undefined", "boolean"),
+];
 
 testRefusals({
   "Queue.waitUntilFinished": { call: queue.waitUntilFinished.bind(queue), arguments: [jobId, options] },
   "Queue.clean": { call: queue.clean.bind(queue), arguments: [argument("state", "failed"), options] },
+  "Queue.cancel": { call: queue.cancel.bind(queue), arguments: [jobId, options] },
   "Queue.promote": { call: queue.promote.bind(queue), arguments: [jobId, options] },
   "Queue.updateData": {
     call: (id: string, given: object) => queue.updateData(id, 1, given),

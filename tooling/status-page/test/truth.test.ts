@@ -243,10 +243,50 @@ describe.skipIf(!existsSync(CHROMIUM))("the pages tell the truth (needs Chromium
     await expect.poll(async () => (await textOf("#failed")()).includes(long), PATIENT).toBe(true);
   });
 
+  test("the newest failed job comes first, and an interval is shown in days", async () => {
+    const db = await withFailedJobs({ a: "" });
+    const mail = await db.queue("mail", { attempts: 1 });
+    await mail.schedule("weekly", { everyMs: 7 * 86_400_000 });
+    await page.goto(`${await addressOf(db)}?queue=mail`);
+
+    await mail.add("", { id: "z" });
+
+    await expect.poll(textsOf("#failed h3"), PATIENT).toEqual(["z", "a"]);
+    expect(await textOf("#schedules")()).toContain("every 7 days");
+  });
+
+  test("a job is found by its id, which stays typed while the page is updated", async () => {
+    const folder = await newFolder();
+    const db = await opened(folder);
+    const mail = await db.queue("mail");
+    await Promise.all(["a", "b", "c", "d", "e", "order 7&8/ü"].map((id) => mail.add(0, { id })));
+    const [field, find] = [page.getByLabel("Id of a job"), page.getByRole("button", { name: "Find" })];
+    await page.goto(`${await addressOf(db)}?queue=mail`);
+    await field.fill("order 7&8/ü");
+    await mail.add(0, { id: "later", delayMs: 3_600_000 });
+    await expect.poll(textsOf("#delayed h3"), PATIENT).toEqual(["later"]);
+
+    await field.press("Enter");
+
+    await expect.poll(textsOf("main h3"), PATIENT).toEqual(["order 7&8/ü"]);
+    expect(await findingsOf(page)).toEqual([]);
+    await field.fill("none");
+    await find.click();
+    await expect.poll(textOf("main"), PATIENT).toContain("no such job");
+    await page.goto(`${await browseAt(folder)}?queue=mail`);
+    await field.fill("later");
+    await find.click();
+    await expect.poll(textsOf("#jobs h3"), PATIENT).toEqual(["later"]);
+  });
+
   test("an opened trace stays with its job when the job above it is removed, or a new one comes", async () => {
-    const db = await withFailedJobs({ b: "", c: "", d: "" });
+    const db = await withFailedJobs({ d: "" });
     const mail = await db.queue("mail", { attempts: 1 });
     await page.goto(`${await addressOf(db)}?queue=mail`);
+    for (const id of ["c", "b"]) {
+      await mail.add("", { id });
+      await expect.poll(textsOf("#failed h3"), PATIENT).toContain(id);
+    }
     await page.getByText("Show the trace").nth(1).click();
 
     for (const [change, ids] of [

@@ -63,6 +63,7 @@ const FIELDS: readonly Fields[] = [
   ["queue show", "queue show ./data mail first"],
   ["queue retry", "queue retry ./data mail --failed"],
   ["queue remove", "queue remove ./data mail first"],
+  ["queue cancel", "queue cancel ./data mail second"],
   ["queue schedules", "queue schedules ./data mail"],
   ["queue unschedule", "queue unschedule ./data mail sweep"],
   ["queue pause", "queue pause ./data mail"],
@@ -170,6 +171,7 @@ async function prepare(): Promise<void> {
   await users.put("ada", { email: "a" });
   const mail = await db.queue("mail");
   await mail.add("hello", { id: "first" });
+  await mail.add("hello", { id: "second" });
   await mail.schedule("sweep", { everyMs: 3_600_000 });
   await db.close();
 }

@@ -360,6 +360,7 @@ describe("a queue", () => {
   const WRITES: (readonly [string, ...unknown[]])[] = [
     ["add", 2],
     ["remove", "job"],
+    ["cancel", "job"],
     ["retry", "job"],
     ["promote", "job"],
     ["updateData", "job", 2],

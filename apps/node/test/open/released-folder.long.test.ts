@@ -89,6 +89,18 @@ describe.each(["0.3.0-dev", ...SINCE_FORMAT_4])("in a folder of release %s", (re
       expect(await mail.counts()).toEqual({ waiting: 3, delayed: 1, active: 1, failed: 1, done: 1 });
     }));
 
+  test("its jobs in each state can be cancelled, also that of its killed worker", () =>
+    withFolder(async (db) => {
+      const mail = await db.queue<{ to: string }>("mail");
+      const ids = ["done", "active", "failed", "first", "retried", "due", "far"];
+
+      const cancelled = await Promise.all(ids.map((id) => mail.cancel(id)));
+
+      expect(cancelled).toEqual(ids.map((id) => id !== "done"));
+      expect(await mail.counts()).toEqual({ waiting: 1, delayed: 0, active: 0, failed: 0, done: 1 });
+      expect(await new Promise((resolve) => mail.work(({ data }) => resolve(data.to)))).toBe("second");
+    }));
+
   test("its jobs in each state can be changed, followed and limited, beside jobs that are kept", () =>
     withFolder(async (db) => {
       const keep = { keepCompleted: { count: 1 }, keepFailed: { count: 0 } };

@@ -12,6 +12,7 @@ import {
   type Ended,
   type Outcome,
   type Progress,
+  type Step,
   type StepRequest,
   type TakenJob,
 } from "@holdfast/job-queue/internal";
@@ -151,11 +152,12 @@ export class Attempts<Data> {
   }
 
   /** Handles the reply to a step: returns the outcomes that it carried, and drops the jobs that the roster no longer holds. */
-  confirm(endedCount: number, lost: readonly string[]): readonly Finished<Data>[] {
-    const finished = this.#ended.slice(0, endedCount);
+  confirm(endedCount: number, { lost, cancelled = [] }: Step): readonly Finished<Data>[] {
+    const finished = this.#ended.slice(0, endedCount).filter(({ taken }) => !cancelled.includes(taken.key));
     this.#ended = this.#ended.slice(endedCount).filter(({ taken }) => !lost.includes(taken.key));
     for (const key of lost) this.#progress.texts.delete(key);
     this.#progress.confirm();
+    for (const key of cancelled) this.#drop(key, "the job was cancelled");
     for (const key of lost) this.#drop(key, "the job was taken from this worker because its lease expired");
     const postponed = this.#postponed;
     this.#postponed = [];

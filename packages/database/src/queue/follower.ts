@@ -94,7 +94,8 @@ export class Follower implements Subscriber {
     if (last?.type === "completed" && last.isKept) return (last.result && decode(last.result)) as Result;
     if (last?.type === "failed") throw new JobFailedError(job, errorOf(last));
     if (!isKnown || last?.type === "missed") throw new JobUnavailableError(job, "unknown");
-    throw new JobUnavailableError(job, last?.type === "removed" ? "removed" : "not-kept");
+    if (last?.type !== "removed") throw new JobUnavailableError(job, "not-kept");
+    throw new JobUnavailableError(job, last.isCancelled === true ? "cancelled" : "removed");
   }
 
   async *#untilEnd(): AsyncGenerator<StoredEvent, void, void> {

@@ -8,6 +8,7 @@ const REASONS = {
   unknown:
     "is unknown: it was never added, its transaction has not committed, it was removed, or it has ended and is not kept (see the option keepCompleted)",
   removed: "was removed",
+  cancelled: "was cancelled",
   "not-kept": "has no stored result: it lacks the option keepCompleted, or the database had no space for it",
 } as const;
 

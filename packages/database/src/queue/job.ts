@@ -12,7 +12,7 @@ export interface Job<Data = unknown> {
   readonly attempt: number;
   /** The name of the schedule that has added the job. */
   readonly schedule?: string;
-  /** Aborts when the attempt has timed out, or this worker has lost the job. The handler's outcome is then ignored. */
+  /** Aborts when the attempt has timed out, the job is cancelled, or this worker has lost the job. The handler's outcome is then ignored. */
   readonly signal: AbortSignal;
 }
 

@@ -1,9 +1,9 @@
 /* Builds a job from the arguments of `add`. */
 import { isTypeError, type OptionChecks, optionsOf } from "@holdfast/environment/internal";
-import type { KeepRule, NewJob, Rules } from "@holdfast/job-queue/internal";
+import type { KeepRule, KeepRuleName, NamedRules, NewJob, Rules } from "@holdfast/job-queue/internal";
 import { randomId } from "./job-ids.ts";
 import type { JobValues } from "./job-values.ts";
-import type { JobOptions, JobRules } from "./options.ts";
+import { DURATION_MS_MAX, type JobOptions, type JobRules } from "./options.ts";
 
 /** The result of `add`. */
 export interface AddedJob {
@@ -17,6 +17,10 @@ const DEFAULT_ATTEMPTS = 3;
 const DEFAULT_BACKOFF_MS = 1000;
 
 const RETRY_RULES = ["attempts", "backoffMs"] as const;
+
+const KEEP_RULES = ["keepIdMs", "keepCompleted", "keepFailed"] as const;
+
+const NO_RULE = { keepIdMs: 0, keepCompleted: false, keepFailed: true } as const;
 
 /** The error message for a call with BullMQ's signature. */
 export const NO_NAME: string = "add takes (data, options), not (name, data, options): a job has no name";
@@ -67,24 +71,54 @@ export function newJob(
 /** The rules of a job, with the defaults of its handle. */
 export function rulesOf(own: JobRules, defaults: JobRules): Rules {
   const unset = RETRY_RULES.filter((name) => (own[name] ?? defaults[name]) === undefined);
+  const declined = declinedIn(own, defaults);
+  const timeoutMs = own.timeoutMs ?? defaults.timeoutMs;
   return {
     attempts: own.attempts ?? defaults.attempts ?? DEFAULT_ATTEMPTS,
     backoffMs: own.backoffMs ?? defaults.backoffMs ?? DEFAULT_BACKOFF_MS,
     keepIdMs: own.keepIdMs ?? defaults.keepIdMs ?? 0,
     priority: (own.priority ?? defaults.priority) || undefined,
-    timeoutMs: own.timeoutMs ?? defaults.timeoutMs,
+    // JSON has no Infinity.
+    timeoutMs: timeoutMs && Math.min(timeoutMs, DURATION_MS_MAX),
     keepCompleted: copyOf(own.keepCompleted ?? defaults.keepCompleted),
     keepFailed: copyOf(own.keepFailed ?? defaults.keepFailed),
     unset: unset.length === 0 ? undefined : unset,
+    declined: declined.length === 0 ? undefined : declined,
+  };
+}
+
+/** The rules that a worker of this handle stores with the queue. Undefined if it names none. */
+export function namedRulesOf(defaults: JobRules): NamedRules | undefined {
+  const { attempts, backoffMs, timeoutMs, keepIdMs, keepCompleted, keepFailed } = defaults;
+  if ((attempts ?? backoffMs ?? timeoutMs ?? keepIdMs ?? keepCompleted ?? keepFailed) === undefined)
+    return undefined;
+  const hasNoLimit = timeoutMs === Infinity;
+  return {
+    attempts,
+    backoffMs,
+    timeoutMs: hasNoLimit ? undefined : timeoutMs,
+    keepIdMs,
+    keepCompleted: copyOf(keepCompleted),
+    keepFailed: copyOf(keepFailed),
+    declined: [...declinedIn({}, defaults), ...(hasNoLimit ? (["timeoutMs"] as const) : [])],
   };
 }
 
 /** A copy of the rules that a handle was opened with. */
 export function defaultsOf(given: JobRules): JobRules {
-  return { ...given, keepCompleted: copyOf(given.keepCompleted), keepFailed: copyOf(given.keepFailed) };
+  const { keepCompleted, keepFailed } = given;
+  return {
+    ...given,
+    keepCompleted: copyOf(keepCompleted) ?? keepCompleted,
+    keepFailed: copyOf(keepFailed) ?? keepFailed,
+  };
+}
+
+function declinedIn(own: JobRules, defaults: JobRules): readonly KeepRuleName[] {
+  return KEEP_RULES.filter((name) => (own[name] ?? defaults[name]) === NO_RULE[name]);
 }
 
 /** Copies a rule, because the program may change its object after validation. */
-function copyOf(rule: KeepRule | undefined): KeepRule | undefined {
-  return rule && { ageMs: rule.ageMs, count: rule.count };
+function copyOf(rule: KeepRule | boolean | undefined): KeepRule | undefined {
+  return typeof rule === "object" ? { ageMs: rule.ageMs, count: rule.count } : undefined;
 }

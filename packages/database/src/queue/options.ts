@@ -43,17 +43,17 @@ export interface JobRules {
   readonly backoffMs?: number | undefined;
   /** The id stays taken for this many milliseconds after the job is done. Default 0. */
   readonly keepIdMs?: number | undefined;
-  /** Keeps the completed job with its result, which `waitUntilFinished` needs. By default a completed job is deleted. */
-  readonly keepCompleted?: KeepRule | undefined;
-  /** Limits how long the job is kept if it fails. By default it stays until it is retried or removed. */
-  readonly keepFailed?: KeepRule | undefined;
+  /** Keeps the completed job with its result, which `waitUntilFinished` needs. With the default, `false`, a completed job is deleted. */
+  readonly keepCompleted?: KeepRule | false | undefined;
+  /** Limits how long the job is kept if it fails. With the default, `true`, it stays until it is retried or removed. */
+  readonly keepFailed?: KeepRule | true | undefined;
   /** A whole number from -100 to 100. Jobs with a higher priority start first. Default 0. */
   readonly priority?: number | undefined;
-  /** An attempt that takes longer than this many milliseconds fails, and its signal aborts. By default the worker's option applies. */
+  /** An attempt that takes longer than this many milliseconds fails, and its signal aborts. `Infinity` sets no limit. By default the worker's option applies. */
   readonly timeoutMs?: number | undefined;
 }
 
-/** How to open a queue. Its `JobRules` are the defaults for the jobs that this handle adds. After `work`, `attempts`, `backoffMs` and `timeoutMs` are also the defaults of the queue. */
+/** How to open a queue. Its `JobRules` are the defaults for the jobs that this handle adds. After `work`, all but `priority` are also the defaults of the queue. */
 export interface QueueOptions extends JobRules, DurabilityOptions, IndependenceOptions, SignalOptions {
   /** With "json", this handle stores and reads data, results and progress as JSON, so a date is its text. By default they keep their types. */
   readonly encoding?: "structured" | "json" | undefined;
@@ -153,7 +153,7 @@ const PAGE_JOBS_MAX = 10_000;
  * The longest delay or duration in a queue's options: a century, so that due times fit the fixed number of digits in
  * keys.
  */
-const DURATION_MS_MAX = 100 * 365 * 24 * 3_600_000;
+export const DURATION_MS_MAX: number = 100 * 365 * 24 * 3_600_000;
 
 /**
  * The highest concurrency of a worker. It is limited because the worker's roster, which lists its running jobs, is
@@ -230,12 +230,15 @@ const KEEP_RULE: OptionChecks<KeepRule> = {
   count: integerIn(0, COUNT_MAX),
 };
 
-const checkKeepRule: Check = (name, value) => {
-  const { ageMs, count } =
-    typeof value === "object" && value !== null ? optionsOf<KeepRule>(value, KEEP_RULE, name) : {};
-  if (ageMs === undefined && count === undefined)
-    throw wrongType(name, "an object with ageMs, count or both", value);
-};
+/** Accepts a rule for keeping jobs, or the default of having none. */
+function keepRuleOr(none: boolean): Check {
+  return (name, value) => {
+    const { ageMs, count } =
+      typeof value === "object" && value !== null ? optionsOf<KeepRule>(value, KEEP_RULE, name) : {};
+    if (ageMs === undefined && count === undefined && value !== none)
+      throw wrongType(name, `an object with ageMs, count or both, or ${none}`, value);
+  };
+}
 
 const checkTimeout: Check = duration(numberIn, 1);
 
@@ -243,10 +246,10 @@ const RULES: OptionChecks<JobRules> = {
   attempts: integerIn(1, Number.MAX_SAFE_INTEGER),
   backoffMs: duration(numberIn, 0),
   keepIdMs: duration(integerIn, 0),
-  keepCompleted: checkKeepRule,
-  keepFailed: checkKeepRule,
+  keepCompleted: keepRuleOr(false),
+  keepFailed: keepRuleOr(true),
   priority: integerIn(-PRIORITY_MAX, PRIORITY_MAX),
-  timeoutMs: checkTimeout,
+  timeoutMs: (name, value) => (value === Infinity ? undefined : checkTimeout(name, value)),
 };
 
 /** The checks of {@link QueueOptions}. */

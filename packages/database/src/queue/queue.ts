@@ -66,7 +66,15 @@ import { endedStream, type JobEvents, streamOf } from "./event-streams.ts";
 import { Feed } from "./feed.ts";
 import { Follower } from "./follower.ts";
 import type { ActiveJobHandler } from "./job.ts";
-import { type AddedJob, addOptionsOf, defaultsOf, newJob, NO_NAME, rulesOf } from "./new-job.ts";
+import {
+  type AddedJob,
+  addOptionsOf,
+  defaultsOf,
+  namedRulesOf,
+  newJob,
+  NO_NAME,
+  rulesOf,
+} from "./new-job.ts";
 import {
   ADD_OPTIONS,
   type AddJobOptions,
@@ -113,6 +121,8 @@ export interface QueueTransaction<Data = unknown> {
   add(data: Data, options?: JobOptions): Promise<AddedJob>;
   /** Deletes a job that waits, is delayed or has ended, if the transaction commits; false if there is no such job, or it is running. */
   remove(id: string): Promise<boolean>;
+  /** Cancels a job, also a running one, if the transaction commits; false if there is no such job, or it has completed. */
+  cancel(id: string): Promise<boolean>;
 }
 
 /** A job that has failed and is not retried automatically. */
@@ -163,6 +173,7 @@ export class Queue<Data = unknown, Result = unknown> {
           "add",
           "retry",
           "remove",
+          "cancel",
           "clean",
           "updateData",
           "promote",
@@ -211,14 +222,13 @@ export class Queue<Data = unknown, Result = unknown> {
     });
   }
 
-  /** Starts a worker in this process. The worker runs until it or the database is closed. It stores this handle's `attempts`, `backoffMs` and `timeoutMs` with the queue. */
+  /** Starts a worker in this process. The worker runs until it or the database is closed. It stores the rules that this handle names, except for `priority`, with the queue. */
   work(handler: ActiveJobHandler<Data, Result>, options?: WorkOptions): QueueWorker<Data, Result> {
     checkFunction("handler", handler);
     const own = optionsOf<WorkOptions>(options, WORK_OPTIONS);
     this.#parts.scope.check();
     const { shared } = this.#parts.scope;
-    const { attempts, backoffMs, timeoutMs } = this.#defaults;
-    const rules = { attempts, backoffMs, timeoutMs };
+    const rules = namedRulesOf(this.#defaults);
     const apart: typeof handler = (...given) => outsideBodies(() => handler(...given));
     return inBackground(
       shared,
@@ -233,7 +243,7 @@ export class Queue<Data = unknown, Result = unknown> {
 
   /**
    * Resolves with the result of a job, also if it has ended already. The job needs the option `keepCompleted`.
-   * @throws `JobFailedError` if its last attempt fails, and `JobUnavailableError` if it is unknown, is removed or is not kept.
+   * @throws `JobFailedError` if its last attempt fails, and `JobUnavailableError` if it is unknown, is removed, is cancelled or is not kept.
    */
   async waitUntilFinished(id: string, options?: SignalOptions): Promise<Result> {
     checkJobId("id", id);
@@ -316,6 +326,16 @@ export class Queue<Data = unknown, Result = unknown> {
     this.#checks.plain("remove");
     checkJobId("id", id);
     return await this.#producer.change({ remove: id }, signalOf(options));
+  }
+
+  /**
+   * Deletes a job that waits, is delayed, runs or has failed, so that it does not start again. The signal of a running job aborts, in
+   * whichever process it runs. Returns false if there is no such job, or it has completed.
+   */
+  async cancel(id: string, options?: SignalOptions): Promise<boolean> {
+    this.#checks.plain("cancel");
+    checkJobId("id", id);
+    return await this.#producer.change({ cancel: id }, signalOf(options));
   }
 
   /** Deletes the completed or the failed jobs in several commits, and resolves with their number. It also works on a full database. */
@@ -436,6 +456,10 @@ export class Queue<Data = unknown, Result = unknown> {
       remove: (id) => {
         checkJobId("id", id);
         return optionalToAwait(changeWithin(within, { remove: id }));
+      },
+      cancel: (id) => {
+        checkJobId("id", id);
+        return changeWithin(within, { cancel: id });
       },
     };
   }

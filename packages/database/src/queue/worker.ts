@@ -17,7 +17,7 @@ import type { Waker } from "@holdfast/item-store/internal";
 import {
   EVENTS_KEY,
   HEAD_KEY,
-  type QueueRules,
+  type NamedRules,
   SCHEDULE_PREFIX,
   type Step,
   type StepRequest,
@@ -109,7 +109,9 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
   readonly #waker: Waker;
   readonly #ending: AbortController = new AbortController();
   readonly #ended: Promise<void>;
-  readonly #rules: QueueRules;
+  readonly #rules: NamedRules | undefined;
+  /** Resolves when the first step, which stores the rules, has ended in any way. */
+  readonly #firstStep: PromiseWithResolvers<void> = Promise.withResolvers();
   #hasStoredRules = false;
   #state: "working" | "closing" | "giving-back" = "working";
   #stepsCount = 0;
@@ -128,7 +130,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
   constructor(
     parts: ItemsParts<string>,
     handler: ActiveJobHandler<Data>,
-    options: WorkOptions & { readonly rules: QueueRules; readonly values: JobValues },
+    options: WorkOptions & { readonly rules: NamedRules | undefined; readonly values: JobValues },
   ) {
     const { scope, identity, line } = parts;
     const { concurrency = 1, leaseMs = DEFAULT_LEASE_MS, timeoutMs, values } = options;
@@ -174,6 +176,9 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
       this.#isEarly = false;
       this.#outdate();
     });
+    // A wait that begins after this call must see that the queue keeps results.
+    if (options.rules?.keepCompleted !== undefined)
+      void line.alone([EVENTS_KEY], () => this.#firstStep.promise);
     const stop = (): void => this.#stop("closing");
     const cancels: readonly Cancel[] = [
       scope.shared.lasting.hold(),
@@ -186,7 +191,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     ];
     this.#ended = scope
       .wait(undefined, (closed) => this.#run(closed))
-      .finally(() => cancels.forEach((cancel) => cancel()));
+      .finally(() => [...cancels, this.#firstStep.resolve].forEach((end) => end()));
     // Prevents an unhandled rejection. `onError` has received the error, and `close` rethrows it.
     void Promise.allSettled([this.#ended]);
   }
@@ -224,6 +229,11 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     return this.#state === "working" && !this.#isEarly ? this.#concurrency - this.#attempts.placesCount : 0;
   }
 
+  /** A closing worker still needs to learn that one of its jobs was cancelled. */
+  get #followsQueue(): boolean {
+    return this.#state === "working" || this.#attempts.hasJobs;
+  }
+
   #stop(state: "closing" | "giving-back"): void {
     if (this.#state !== "giving-back") this.#state = state;
     this.#alarm.ring();
@@ -258,7 +268,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     ]);
     let mayHaveRoster = true;
     try {
-      await this.#repeat(() => this.#next(signal));
+      await this.#repeat(() => this.#next(signal).finally(this.#firstStep.resolve));
       mayHaveRoster = this.#attempts.hasJobs || this.#unanswered !== undefined;
     } finally {
       unwatch();
@@ -341,7 +351,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     const nowMs = nodeClock.now();
     const renewAtMs = this.#attempts.hasJobs ? nowMs + this.#lease.dueInMs : Infinity;
     const writeAtMs = Math.min(renewAtMs, Math.max(nowMs, this.#attempts.progressAtMs));
-    if (this.#state !== "working") return writeAtMs;
+    if (!this.#followsQueue) return writeAtMs;
     const mayTake = this.#freeCount > 0 && this.#isolation.allowance === "any";
     const soloAtMs = this.#hasSolo ? this.#isolation.restUntilMs : Infinity;
     return Math.min(
@@ -357,7 +367,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     const nowMs = nodeClock.now();
     const wantedCount = Math.min(this.#freeCount, { any: TAKEN_MAX, solo: 1, none: 0 }[allowance]);
     const isRenewalDue = this.#attempts.hasJobs && (this.#lease.dueInMs <= 0 || this.#permit.isMissed);
-    const isStale = this.#state === "working" && nowMs >= this.#staleAtMs;
+    const isStale = this.#followsQueue && nowMs >= this.#staleAtMs;
     const hasNews = this.#attempts.endedCount > 0 || nowMs >= this.#attempts.progressAtMs;
     if (wantedCount === 0 && !hasNews && !isRenewalDue && !isStale) return undefined;
     const solo = allowance === "solo" ? "take" : nowMs < restUntilMs ? "pass" : "wait";
@@ -396,7 +406,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     this.#unanswered = undefined;
     if (reply.hasStoredRules === true) this.#hasStoredRules = true;
     if (reply.isRenewed) this.#lease.renewed({ ...own, sentAtMs });
-    const finished = this.#attempts.confirm(wish.ended.length, reply.lost);
+    const finished = this.#attempts.confirm(wish.ended.length, reply);
     if (haveCounted) for (const each of finished) this.#announcer.finished(each);
     if (sent !== wish.ended) this.#reportUnkept(finished, sent);
     this.#attempts.start(taken);

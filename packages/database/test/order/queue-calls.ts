@@ -144,6 +144,7 @@ export function singleQueueCall(): fc.Arbitrary<Call> {
     { weight: 5, arbitrary: fc.constantFrom(...QUEUE_READS) },
     { weight: 4, arbitrary: fc.constantFrom(...RESETS, ...SETTINGS) },
     anyId.map(remove),
+    anyId.map(cancel),
     fc.constantFrom(clean("completed"), clean("failed")),
     anyId.map((id) => requeue("retry", id)),
     anyId.map((id) => requeue("promote", id)),
@@ -235,6 +236,14 @@ function remove(id: string): Call {
   );
 }
 
+function cancel(id: string): Call {
+  return write(
+    `cancel(${id})`,
+    ({ queue }, options) => queue.cancel(id, options),
+    (model) => jobOf(model, id)?.state !== "completed" && takeOut(model, id) !== undefined,
+  );
+}
+
 function clean(state: "completed" | "failed"): Call {
   return write(
     `clean(${state})`,
@@ -274,7 +283,14 @@ function updateData(id: string, data: string): Call {
 function waitAndRemove(id: string): Call {
   return several(
     `waitUntilFinished(${id}), remove(${id})`,
-    ({ queue }) => Promise.all([queue.waitUntilFinished(id).catch(causeOf), queue.remove(id)]),
+    ({ queue }) =>
+      Promise.all([
+        // A queue remembers a cancel for a while, also one of an earlier program.
+        queue
+          .waitUntilFinished(id)
+          .catch((error) => (causeOf(error) === "cancelled" ? "unknown" : causeOf(error))),
+        queue.remove(id),
+      ]),
     (model) => {
       const job = takeOut(model, id);
       if (job === undefined) return ["unknown", false];
@@ -295,8 +311,9 @@ function followAndRemove(id: string): Call {
           queue.remove(id),
         ]);
         if (isRemoved) return [seen, await eventsIn(all, 1)];
-        // A handle remembers the ids that it has added, also in earlier programs, and reports such an absent job as missed.
-        return String(seen) === `missed ${id}` ? "unknown" : seen;
+        // A handle remembers the ids that it has added, also in earlier programs, and reports such an absent job as missed. A queue
+        // reports one that was cancelled as removed.
+        return [`missed ${id}`, `removed ${id}`].includes(String(seen)) ? "unknown" : seen;
       } finally {
         all.close();
       }

@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { once } from "node:events";
 import { newFolder, Program } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
 import { SessionStore, KeyvHoldfast } from "../adapters.ts";
@@ -40,6 +41,27 @@ describe("a database that is full", () => {
     expect(await drained(mail)).toEqual({ ...NO_JOBS, done: count });
     expect(errors).toEqual([]);
     expect((await mail.add("x".repeat(40_000))).isNew).toBe(true);
+  });
+
+  test("running and waiting jobs can be cancelled, and jobs fail under a worker's rule for keeping them", async () => {
+    const db = await smallDatabase();
+    const mail = await db.queue("mail", { attempts: 1 });
+    await Promise.all(Array.from({ length: 200 }, (_, index) => mail.add(index, { id: `job-${index}` })));
+    await fillUp(db);
+    const errors: Error[] = [];
+    (await db.queue("mail", { keepFailed: { count: 1000 } }))
+      .work(
+        ({ data, signal }) => (data === 0 ? once(signal, "abort") : Promise.reject(new Error("refused"))),
+        {
+          onError: (error) => errors.push(error),
+        },
+      )
+      .on("failed", () => {});
+    await until(async () => (await mail.counts()).active === 1);
+
+    expect([await mail.cancel("job-1"), await mail.cancel("job-0")]).toEqual([true, true]);
+
+    expect([await drained(mail), errors]).toEqual([{ ...NO_JOBS, failed: 198 }, []]);
   });
 
   test("jobs whose results find no room complete once, and their waiters and their worker are told", async () => {

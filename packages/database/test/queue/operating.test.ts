@@ -81,6 +81,7 @@ test.each(["runs", "is at rest"])(
 test.each([
   [["show", "mail", "none"], 3, 'has no job "none"'],
   [["retry", "mail", "waits"], 3, 'has no failed job "waits"'],
+  [["cancel", "mail", "none"], 3, 'has no waiting, delayed, active or failed job "none"'],
   [["pause", "post"], 3, 'there is no queue "post"'],
   [["unschedule", "mail", "none"], 3, 'has no schedule "none"'],
   [["remove", "mail"], 2, "--failed"],
@@ -154,7 +155,7 @@ test("the command reports a forgotten schedule, lists it and removes it", { tags
   expect(await place.succeed(["status", folder])).toMatch(
     /not healthy\n +A schedule of the queue mail has been overdue/,
   );
-  expect(await queue("schedules")).toMatch(/\nuser:42 +every 60000 ms +\d/);
+  expect(await queue("schedules")).toMatch(/\nuser:42 +every minute +\d/);
   expect(JSON.parse(await queue("schedules", "--json")).schedules).toEqual([
     { name: "user:42", everyMs: 60_000, data: 7, nextAtMs: expect.any(Number) },
   ]);

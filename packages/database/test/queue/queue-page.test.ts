@@ -5,7 +5,7 @@ import type { AddressInfo } from "node:net";
 import { createStatusHandler, type StatusHandlerOptions } from "@holdfast/http";
 import { expect, onTestFinished, test } from "vitest";
 import type { Database } from "../../src/index.ts";
-import { drained, queueIn } from "./stage.ts";
+import { drained, queueIn, until } from "./stage.ts";
 
 type Get = (query: string) => Promise<{ readonly status: number; readonly text: string }>;
 
@@ -82,6 +82,51 @@ test("the page stays small with many jobs, long data and many schedules, and its
   ]);
   expect(pages[0]).toMatch(/Show the long value[^]*These are the first 50\./);
   expect(pages.filter((page) => page.length > 50_000)).toEqual([]);
+});
+
+test("failed jobs are listed newest first, and then those that have failed under an earlier release", async () => {
+  const { db, mail } = await queueIn(":memory:", { attempts: 1 });
+  mail.work(() => Promise.reject(new Error("no mailbox"))).on("failed", () => {});
+  const groups = [30, 25, 40].map((length, group) =>
+    Array.from({ length }, (_, index) => `job/${group}-${10 + index}`),
+  );
+  for (const ids of groups) {
+    await Promise.all(ids.map((id) => mail.add(0, { id })));
+    await drained(mail);
+    const endedAtMs = Date.now();
+    await until(() => Date.now() > endedAtMs);
+  }
+  const records = await db.dataset("queues/mail", { encoding: "text" });
+  for (const key of await Array.fromAsync(records.keys({ prefix: "q/failed-at/" })))
+    if (key.includes("/job/1-")) await records.delete(key);
+  // Release 0.7 leaves the place of a job behind when it retries or removes the job.
+  for (const id of ["gone", "job/1-10"]) await records.put(`q/failed-at/000000000000001/${id}`, "null");
+  const get = await serve(db);
+
+  const listed: string[] = [];
+  for (let link: string | undefined = "?queue=mail&state=failed"; link !== undefined;) {
+    const { text } = await get(link.replaceAll("&#38;", "&"));
+    for (const [id] of text.matchAll(/(?<=>)job\/[\d-]+/g)) listed.push(id);
+    link = /href="([^"]+)">More failed jobs/.exec(text)?.[1];
+  }
+
+  expect(listed.toSorted()).toEqual(groups.flat());
+  expect(listed.map((id) => id[4]).join("")).toMatch(/^2+0+1+$/);
+});
+
+test("an interval is shown in the largest unit that gives it exactly", async () => {
+  const { db, mail } = await queueIn();
+  for (const [index, everyMs] of [604_800_000, 86_400_000, 5_400_000, 1500].entries())
+    await mail.schedule(`s${index}`, { everyMs });
+
+  const { text } = await (await serve(db))("?queue=mail");
+
+  expect(text.match(/(?<=>)every [^<]+/g)).toEqual([
+    "every 7 days",
+    "every day",
+    "every 90 minutes",
+    "every 1500 ms",
+  ]);
 });
 
 test("a list tells a long result from none, and the page of a job has its long values", async () => {

@@ -123,7 +123,12 @@ function readLists(items: TextReads, { state, cursor, shows }: QueueQuery): Prom
   const [states, limit] = state === undefined ? [SHOWN_STATES, FIRST_JOBS_MAX] : [[state], PAGE_JOBS_MAX];
   // Jobs whose retention has expired are still listed, just as they are still counted. Without a worker to delete them,
   // there could be millions to skip.
-  const request = { cursor, limit, lengthMax: shows === "data" ? VALUE_LENGTH_MAX.listed : 0 };
+  const request = {
+    cursor,
+    limit,
+    lengthMax: shows === "data" ? VALUE_LENGTH_MAX.listed : 0,
+    isNewestFirst: true,
+  };
   return Promise.all(
     states.map(async (each) => ({ state: each, ...(await listJobs(items, { ...request, state: each })) })),
   );

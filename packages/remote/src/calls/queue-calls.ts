@@ -37,6 +37,27 @@ export const changeQueue: Call<
   },
 };
 
+/** Cancels jobs, all in one commit. An outcome is false if there was no such job, or it has completed. */
+export const cancelJobs: Call<
+  { dataset: DatasetName; ids: readonly string[] },
+  { outcomes: readonly boolean[] }
+> = {
+  command: 249,
+  kind: "write",
+  isBulk: true,
+  request: openMessage("CancelJobs", {
+    dataset: DatasetName,
+    ids: array(string(ID_BYTES_MAX), QUEUE_IDS_MAX),
+  }),
+  reply: changeQueue.reply,
+  needs: ({ dataset }) => [toWrite("dataset", dataset.name)],
+  async run({ dataset, ids }, { client, signal }) {
+    const ask = askQueue(await client.inOrder(client.openings.dataset(dataset)));
+    const changes = ids.map((id) => ({ cancel: id }));
+    return { outcomes: await changeJobs(ask, changes, signal) };
+  },
+};
+
 /** Pauses a queue, or resumes it. */
 export const pauseQueue: Call<{ dataset: DatasetName; isPaused: boolean }, object> = {
   command: 247,

@@ -8,10 +8,25 @@ import { counted } from "./figures.ts";
 const SHOWN_TYPES_MAX = 20;
 const PATH_LENGTH_MAX = 100;
 
+const UNITS = [
+  ["day", 86_400_000],
+  ["hour", 3_600_000],
+  ["minute", 60_000],
+  ["second", 1000],
+] as const;
+
 /** Describes when a schedule fires. */
 export function timingText({ timing, skipIfUnfinished }: Schedule): string {
-  const when = "cron" in timing ? `${timing.cron} (${timing.timeZone})` : `every ${timing.everyMs} ms`;
+  const when =
+    "cron" in timing ? `${timing.cron} (${timing.timeZone})` : `every ${intervalText(timing.everyMs)}`;
   return skipIfUnfinished === true ? `${when}, unless its last job is unfinished` : when;
+}
+
+/** An interval in the largest unit that gives it exactly. */
+function intervalText(everyMs: number): string {
+  const [unit, sizeMs] = UNITS.find(([, each]) => everyMs % each === 0) ?? [];
+  if (unit === undefined) return `${everyMs} ms`;
+  return everyMs === sizeMs ? unit : counted(everyMs / sizeMs, unit);
 }
 
 /** A phrase for each limit that may keep the jobs of a queue waiting. */

@@ -9,6 +9,7 @@ const QUEUE_TEXT = "the name of a queue";
 const CHANGES = [
   ["retry", "let failed jobs wait again, with all their attempts", ["failed"]],
   ["remove", "delete jobs that are not running", ["failed", "completed"]],
+  ["cancel", "delete jobs that have not completed, and abort those that are running", []],
 ] as const;
 
 const PAUSES = [
@@ -48,7 +49,7 @@ export function addQueueCommands(program: Command): void {
   for (const [verb, description, states] of CHANGES) {
     const command = common(queue.command(verb).description(description))
       .argument("<queue>", QUEUE_TEXT)
-      .argument("[ids...]", "the ids of jobs");
+      .argument(states.length === 0 ? "<ids...>" : "[ids...]", "the ids of jobs");
     for (const state of states) command.option(`--${state}`, `all ${state} jobs, in place of ids`);
     command.action(
       async (

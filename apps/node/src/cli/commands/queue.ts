@@ -15,7 +15,13 @@ import {
   type StoredPage,
   summaryOf,
 } from "@holdfast/job-queue/internal";
-import { changeQueue, pauseQueue, QUEUE_IDS_MAX, unscheduleQueue } from "@holdfast/remote/internal";
+import {
+  cancelJobs,
+  changeQueue,
+  pauseQueue,
+  QUEUE_IDS_MAX,
+  unscheduleQueue,
+} from "@holdfast/remote/internal";
 import { NotFoundError, tableOr, UsageError } from "@holdfast/text";
 import {
   abandonedJobs,
@@ -52,9 +58,16 @@ export interface JobListing {
   readonly limit: number;
 }
 
+/** For each change, its past tense and the states of the jobs that it applies to. */
+const CHANGES = {
+  retry: { past: "retried", kind: "failed" },
+  remove: { past: "removed", kind: "waiting, delayed, completed or failed" },
+  cancel: { past: "cancelled", kind: "waiting, delayed, active or failed" },
+} as const;
+
 /** Which jobs to change. */
 export interface JobChoice {
-  readonly verb: "retry" | "remove";
+  readonly verb: keyof typeof CHANGES;
   readonly ids: readonly string[];
   /** All jobs in these states, in place of ids. */
   readonly states: readonly JobState[];
@@ -116,7 +129,7 @@ export function runQueueShow({ url, name, reach }: QueueTarget, id: string): Pro
   });
 }
 
-/** Retries or removes jobs. It fails after the others if a job that was named is not there. */
+/** Retries, removes or cancels jobs. It fails after the others if a job that was named is not there. */
 export function runQueueChange(
   { url, name, reach }: QueueTarget,
   { verb, ids, states }: JobChoice,
@@ -131,16 +144,17 @@ export function runQueueChange(
     const items = await readsOf(access, name);
     const [changed, missing]: [string[], string[]] = [[], []];
     for await (const some of isByState ? idsIn(items, states) : portionsOf([...new Set(ids)])) {
-      const request = { dataset: { name: datasetOf(name) }, ids: some, isRemoval: verb === "remove" };
-      const { outcomes } = await access.call(changeQueue, request);
+      const request = { dataset: { name: datasetOf(name) }, ids: some };
+      const { outcomes } = await (verb === "cancel"
+        ? access.call(cancelJobs, request)
+        : access.call(changeQueue, { ...request, isRemoval: verb === "remove" }));
       for (const [index, id] of some.entries()) (outcomes[index] === true ? changed : missing).push(id);
     }
-    const past = verb === "retry" ? "retried" : "removed";
+    const { past, kind } = CHANGES[verb];
     await print(reach.isJson, { queue: name, [past]: changed }, [
       `${past} ${counted(changed.length, "job")}`,
     ]);
     if (isByState || missing.length === 0) return;
-    const kind = verb === "retry" ? "failed" : "waiting, delayed, completed or failed";
     throw new NotFoundError(
       `the queue "${name}" has no ${kind} job ${missing.map((id) => JSON.stringify(id)).join(", ")}`,
     );

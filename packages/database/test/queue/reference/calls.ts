@@ -16,6 +16,7 @@ export const CALLS: readonly (readonly [number, Call])[] = [
   [5, passTime],
   [3, work],
   [1, remove],
+  [3, cancel],
   [1, clean],
   [2, retry],
   [2, promote],
@@ -54,6 +55,17 @@ async function transaction({ handles: { db, queue }, model }: Comparison, choose
 async function remove({ handles: { queue }, model }: Comparison, choose: Choices): Promise<void> {
   const id = choose.id([...model.jobs.values()]);
   expect(await queue.remove(id)).toBe(model.remove(id));
+}
+
+async function cancel(both: Comparison, choose: Choices): Promise<void> {
+  const { db, queue } = both.handles;
+  const id = choose.id(choose.oneIn(2) ? both.model.list("active") : [...both.model.jobs.values()]);
+  const isCancelled = both.model.cancel(id);
+  const isWithin = choose.noted(choose.oneIn(3));
+  expect(await (isWithin ? db.transaction((all) => all.in(queue).cancel(id)) : queue.cancel(id))).toBe(
+    isCancelled,
+  );
+  await both.endCancelled(id);
 }
 
 async function clean({ handles: { queue }, model }: Comparison, choose: Choices): Promise<void> {
@@ -210,8 +222,8 @@ function waitUntilFinished(both: Comparison, choose: Choices): void {
     (result) => seen.push(result),
     (error: unknown) => signal.aborted || seen.push(causeOf(error)),
   );
-  const settle = ({ result, error }: Partial<Happening>): unknown =>
-    expected.push(result ?? error ?? "unavailable");
+  const settle = ({ result, error, isCancelled }: Partial<Happening>): unknown =>
+    expected.push(result ?? error ?? (isCancelled === true ? "cancelled" : "unavailable"));
   if (job?.end !== undefined) settle(job.end.event);
   else if (job === undefined || (job.next ?? job).options.keepCompleted === undefined) settle({});
   else untilEnd(both, job, (event, isLast) => isLast && settle(event));
@@ -219,7 +231,8 @@ function waitUntilFinished(both: Comparison, choose: Choices): void {
 
 function causeOf(error: unknown): unknown {
   if (error instanceof JobFailedError && error.cause instanceof Error) return error.cause.message;
-  return error instanceof JobUnavailableError ? "unavailable" : error;
+  if (!(error instanceof JobUnavailableError)) return error;
+  return error.facts.reason === "cancelled" ? "cancelled" : "unavailable";
 }
 
 async function followJob(both: Comparison, choose: Choices): Promise<void> {

@@ -37,7 +37,7 @@ export interface Log {
 const QUICK_LOOKS = 100;
 
 const FIELDS =
-  "type id atMs attempt attempts data state priority dueAtMs progress result error isKept runsAgain".split(
+  "type id atMs attempt attempts data state priority dueAtMs progress result error isKept runsAgain isCancelled".split(
     " ",
   );
 
@@ -123,6 +123,15 @@ export class Comparison {
     if (ending === "fail") outcome.reject(new UnrecoverableError(String(job.data)));
     if (ending === "delay") outcome.reject(new DelayedError({ delayMs: DELAY_MS }));
     if (ending === "hold") outcome.reject(new RateLimitError({ delayMs: DELAY_MS }));
+  }
+
+  /** Waits until the handler of a cancelled job has been told. What it does then must not count. */
+  async endCancelled(id: string): Promise<void> {
+    for (const running of [...this.running].filter(({ job }) => job.id === id)) {
+      this.running.delete(running);
+      await becomes(() => running.job.signal.reason?.message, "the job was cancelled");
+      running.outcome.resolve(running.job.data);
+    }
   }
 
   /** The jobs of workers that are closing. */

@@ -1,5 +1,5 @@
 /* A queue as the manual describes it: plain lists in memory. It shares no code with the product. */
-import type { JobCounts, JobState, QueueLimits, RateLimit } from "@holdfast/job-queue";
+import type { JobCounts, JobState, KeepRule, QueueLimits, RateLimit } from "@holdfast/job-queue";
 import type { JobOptions, ScheduleOptions } from "../../../src/index.ts";
 
 /** How an attempt ends. */
@@ -111,9 +111,9 @@ export class ReferenceQueue {
       return runAgain;
     }
     if (former !== undefined && former.end === undefined && !replace) {
-      const [keepCompleted, keepFailed] = (["keepCompleted", "keepFailed"] as const).map(
-        (rule) => options[rule] ?? former.next?.options[rule] ?? former.options[rule],
-      );
+      const keepCompleted =
+        options.keepCompleted ?? former.next?.options.keepCompleted ?? former.options.keepCompleted;
+      const keepFailed = options.keepFailed ?? former.next?.options.keepFailed ?? former.options.keepFailed;
       former.options = { ...former.options, attempts: options.attempts, keepCompleted, keepFailed };
       Object.assign(former, FRESH, { data });
       return false;
@@ -129,6 +129,16 @@ export class ReferenceQueue {
     this.#discard(job);
     this.#departed.delete(id);
     this.#tell({ type: "removed", id });
+    return true;
+  }
+
+  cancel(id: string): boolean {
+    const job = this.get(id);
+    if (job === undefined || job.state === "completed") return false;
+    const event = { type: "removed", id, isCancelled: true };
+    this.#discard(job);
+    this.#departed.set(id, { ...job, end: { atMs: this.nowMs, event, laterCount: 0 } });
+    this.#tell(event);
     return true;
   }
 
@@ -316,8 +326,9 @@ export class ReferenceQueue {
 
 const FRESH = { attempts: 0, error: undefined, progress: undefined, next: undefined, end: undefined };
 
-function ruleOf({ state, options }: Entry): JobOptions["keepFailed"] {
-  return state === "failed" ? options.keepFailed : options.keepCompleted;
+function ruleOf({ state, options }: Entry): KeepRule | undefined {
+  const rule = state === "failed" ? options.keepFailed : options.keepCompleted;
+  return typeof rule === "object" ? rule : undefined;
 }
 
 /** The order of two jobs in one state. */

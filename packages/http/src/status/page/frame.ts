@@ -20,7 +20,7 @@ export const CONTENT_SECURITY_POLICY: string = [
   "connect-src 'self'",
   "img-src data:",
   "base-uri 'none'",
-  "form-action 'none'",
+  "form-action 'self'",
   "frame-ancestors 'none'",
 ].join("; ");
 

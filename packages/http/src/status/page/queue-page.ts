@@ -67,9 +67,14 @@ export function queueParts(
     facts: markup`${counted(queue.done, "job")} done so far${queue.oldestWaitingMs > 0 && ` · the oldest due job has waited for ${formatDuration(queue.oldestWaitingMs)}`} · figures of ${time(view.timeMs)}`,
     main: markup`<nav aria-label="Pages">${home}${(state ?? job) !== undefined && markup`<a href="${queueLink({ queue: name })}">All states and schedules</a>`}</nav>
       <dl class="summary">${counts}</dl>
+      ${shows !== "counts" && jobSearch(view)}
       <p><small>${NOTES[shows]}</small></p>${isGone && markup`<p class="empty">The queue has no such job, or it is done and not kept.</p>`}
       ${pages.map((page) => jobsCard(page, view))}${shows !== "counts" && (state ?? job) === undefined && schedulesCard(view)}`,
   };
+}
+
+function jobSearch({ name, job = "" }: QueueView): Markup {
+  return markup`<form role="search" class="find"><input type="hidden" name="queue" value="${name}"><label>Id of a job <input type="search" name="job" value="${job}" required></label><button>Find</button></form>`;
 }
 
 function troublesOf(queue: QueueStatus): readonly string[] {

@@ -38,6 +38,10 @@ button {
   flex: none; min-width: 5.75rem; padding: .5rem .75rem; border: 1px solid var(--grey); border-radius: .5rem;
   background: var(--card); color: inherit; font: inherit; cursor: pointer;
 }
+.find, .find label { display: flex; flex-flow: row wrap; align-items: center; gap: .5rem; }
+.find input {
+  padding: .5rem .75rem; border: 1px solid var(--grey); border-radius: .5rem; background: var(--card); color: inherit; font: inherit;
+}
 :focus-visible { outline: 2px solid var(--blue); outline-offset: 2px; }
 
 header { display: flex; justify-content: space-between; align-items: start; gap: 1rem; }
