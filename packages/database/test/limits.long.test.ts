@@ -119,7 +119,7 @@ const ROWS: readonly Row[] = [
   ["the limit of a dataset", /^ERR_HOLDFAST_DATASET_FULL: .* limit of 10000/, async ({ db, text }) => (await db.dataset("small", { limitBytes: 10_000 })).put("a", text(100_000))],
   ["a part of a dataset's name", /^RangeError: .* 255/, ({ db, text }) => db.dataset(text(2550))],
   ["parts of a dataset's name", /^RangeError: .* 32/, ({ db, many }) => db.dataset(many(320, () => "a").join("/"))],
-  ["a snapshot's name", /^RangeError: name must be 1 to 160/, ({ db, text }) => db.snapshot(text(1600))],
+  ["a snapshot's name", /^RangeError: name must be 1 to 160/, ({ posts, text }) => posts.snapshot(text(1600))],
   ["snapshots", /^ERR_HOLDFAST_SNAPSHOT_LIMIT: .* at most 256 snapshots/, async ({ fresh, inTurn }) => { const db = await fresh(); await inTurn(2560, (name) => db.snapshot(name)); }],
   ["a lock's name", /^RangeError: .* 1 to 1024 bytes/, ({ db, text }) => db.lock(text(10_240))],
   ["calls that wait for a lock", /^ERR_HOLDFAST_LOCK_TABLE_FULL: .* wait for 10000/, async ({ fresh, inWaves }) => { const db = await fresh(); await db.lock("a"); await inWaves(100_000, () => db.lock("a")); }],

@@ -49,6 +49,39 @@ test.for([BUN, ["deno", "eval", "--no-lock"]])(
   },
 );
 
+test.for([["node", "--input-type=module", "-e"], BUN, ["deno", "eval", "--no-lock"]])(
+  "under %s a timer belongs to a transaction only while its function runs, and a stream that was read is refused",
+  async (command, { skip }) => {
+    skipWithout(command[0] ?? "", skip);
+    const text = `const db = await open(":memory:"), files = await db.objects("files"), codes = [];
+      const note = async (call) => void codes.push(await call.then(() => "ok", (error) => error.code ?? error.message));
+      const inTimer = (work) => new Promise((resolve) => setTimeout(() => resolve(work()), 1));
+      await note(db.transaction(() => inTimer(() => db.put("within", 1))));
+      const ended = Promise.withResolvers();
+      const { later } = await db.transaction(() => ({ later: inTimer(() => ended.promise.then(() => db.put("later", 1))) }));
+      ended.resolve();
+      await note(later);
+      await note(db.transaction(async (tx) => { tx.increment("a"); throw new Error("own"); }));
+      const request = new Request("http://localhost/", { method: "PUT", body: "{}" });
+      await request.json();
+      const stream = (await import("node:stream")).Readable.from(["a", "b"]);
+      await stream.toArray();
+      const web = new Blob(["a"]).stream(), reader = web.getReader();
+      await reader.read();
+      reader.releaseLock();
+      for (const source of [request, stream, web]) await note(files.put("a", source));
+      console.log(JSON.stringify(codes));
+      await db.close();`;
+
+    const program = new Program(await newFolder(), text, { command, env });
+
+    expect([JSON.parse(String(await program.line())), await program.exit()]).toEqual([
+      ["mistake.transaction", "ok", "own", "mistake.stream", "mistake.stream", "mistake.stream"],
+      0,
+    ]);
+  },
+);
+
 test("writing on Bun does not stall the program each second by a walk of its heap", async ({ skip }) => {
   skipWithout("bun", skip);
   const before = `const v8 = process.getBuiltinModule("node:v8"), { getHeapStatistics } = v8;

@@ -113,4 +113,6 @@ export {
   outsideMigration,
   refusalInMigration,
 } from "./mistakes/migration-calls.ts";
-export { outsideBodies, WatchedBodies } from "./mistakes/watched-bodies.ts";
+export { outsideBodies } from "./mistakes/running-functions.ts";
+export { optionalRead, OptionalWrites } from "./mistakes/unawaited-calls.ts";
+export { WatchedBodies } from "./mistakes/watched-bodies.ts";

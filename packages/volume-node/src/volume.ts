@@ -39,6 +39,7 @@ import type { ClientService, ServeClientsOptions } from "@holdfast/remote";
 import type { FenceReply, StatusReply, VolumeSpace, VolumeStatfs } from "@holdfast/volume";
 import type { VolumeBackupOptions } from "./checked-backup.ts";
 import type { GrowOptions, GrowReport } from "./growing/grow-options.ts";
+import type { IndependenceOptions } from "./mistakes/call-checks.ts";
 import { type DatasetOptions, datasetOptionsOf, type VolumeChecks } from "./mistakes/volume-checks.ts";
 import type { Overview } from "./monitoring/overview.ts";
 import type { RepairOptions, RepairReport } from "./repairing/repair-types.ts";
@@ -180,8 +181,9 @@ export class Volume implements AsyncDisposable {
   }
 
   /** Opens a store of objects of any size, and creates it unless `create` is false. @throws {@link ObjectError} */
-  objects(name: string, options?: ObjectStoreOptions): Promise<ObjectStore> {
-    return this.#member.objects(name, options);
+  objects(name: string, options?: ObjectStoreOptions & IndependenceOptions): Promise<ObjectStore> {
+    const open = (own?: ObjectStoreOptions): Promise<ObjectStore> => this.#member.objects(name, own);
+    return this.#checks?.store(options, open) ?? open(options);
   }
 
   /** All object stores, in the order of their names. */
@@ -191,7 +193,8 @@ export class Volume implements AsyncDisposable {
 
   /** Permanently deletes a store and its objects, and returns false if it did not exist. Its space is freed in the background. */
   dropObjectStore(name: string, options?: SignalOptions): Promise<boolean> {
-    return this.#member.dropObjectStore(name, options);
+    const drop = (): Promise<boolean> => this.#member.dropObjectStore(name, options);
+    return this.#checks?.call("dropObjectStore", options, drop) ?? drop();
   }
 
   /**

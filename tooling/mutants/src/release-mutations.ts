@@ -121,7 +121,13 @@ export const RELEASE_MUTATIONS: readonly Mutation[] = [
   {
     rule: "function-keeps-refusal",
     omission: "a function that catches its refusal succeeds",
-    edits: [{ file: CALLS, text: "throw run.refusal;", replacement: ";" }],
+    edits: [
+      {
+        file: "packages/volume-node/src/mistakes/running-functions.ts",
+        text: "throw run.refusal;",
+        replacement: ";",
+      },
+    ],
   },
   {
     rule: "function-avoids-release",

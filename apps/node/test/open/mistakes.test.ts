@@ -1,5 +1,10 @@
 /* Each mistake, through each interface that can make it, is refused before it has any effect. No call passes an option for that. */
+import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
+import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
+import type { AddressInfo } from "node:net";
+import { Readable } from "node:stream";
+import { text } from "node:stream/consumers";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { all, openHere } from "@holdfast/database/test/stage";
 import { hostingOf } from "@holdfast/remote/internal";
@@ -49,7 +54,7 @@ async function newClient(options?: object) {
   const [{ volume }, key] = [await newVolume(), makeClientKey("shop")];
   const service = await volume.serveClients({
     listen: "tls://127.0.0.1:0",
-    clients: [{ key, write: ["*"] }],
+    clients: [{ key, write: ["*", "store:*"] }],
   });
   onTestFinished(() => service.close());
   const client = await connect(service.address, { key, ...options });
@@ -342,7 +347,7 @@ describe.each([
 test("a rollback and the destruction of a dataset do not outlast a transaction that fails", async () => {
   const db = await openHere(":memory:");
   const logs = await db.collection("logs");
-  for (const items of [db, logs]) {
+  for (const items of [await db.dataset("main"), logs]) {
     await items.snapshot("empty");
     await items.put("a", {});
   }
@@ -355,6 +360,203 @@ test("a rollback and the destruction of a dataset do not outlast a transaction t
     await expect(db.transaction(bypass)).rejects.toMatchObject({ code: "mistake.transaction" });
   expect([await db.count(), await logs.count()]).toEqual([1, 1]);
 });
+
+/** The rejections that would have ended the process. */
+function unhandledRejections(): readonly unknown[] {
+  const errors: unknown[] = [];
+  const note = (error: unknown): void => void errors.push(error);
+  process.on("unhandledRejection", note);
+  onTestFinished(() => void process.off("unhandledRejection", note));
+  return errors;
+}
+
+describe.each(Object.entries(INTERFACES).filter(([name]) => !name.includes("collection")))(
+  "calls that a transaction of %s does not await",
+  (name, open) => {
+    const UNAWAITED: (readonly [string, ...unknown[]])[] = [
+      ["increment", "sold"],
+      ["deleteRange", { prefix: "log/" }],
+      ["update", KEYS[0], () => ({})],
+      ["get", "a"],
+      ["getMany", ["a"]],
+      ["has", "a"],
+      ["lifetime", "a"],
+      ["count"],
+      ["page", { limit: 1 }],
+      ["transaction", async (inner: Calls) => await inner["increment"]?.("sold")],
+    ];
+
+    test("do not end the process when its function throws", async () => {
+      const { transactions, state } = await open();
+      const [before, unhandled] = [await state(), unhandledRejections()];
+
+      for (const transact of transactions)
+        for (const [call, ...given] of UNAWAITED) {
+          const outcome = transact((tx) => {
+            // The second call waits for the first, and the third is wrong.
+            for (const own of [given, given, [Symbol("wrong")]]) tx[call]?.(...own);
+            throw new Error("sold out");
+          });
+          await expect(outcome).rejects.toThrow("sold out");
+        }
+
+      expect(await state()).toEqual(before);
+      await nextTurn();
+      expect(unhandled).toEqual([]);
+    });
+
+    if (name.includes("collection")) return;
+
+    test("do not fail in silence, but a function may catch the error of an increment", async () => {
+      const { transactions, state, items, value } = await open();
+      await items["put"]?.("name", "ada");
+      const [before, unhandled] = [await state(), unhandledRejections()];
+
+      for (const transact of transactions)
+        for (const rest of [() => {}, (tx: Calls) => tx["count"]?.(), () => nextTurn()]) {
+          const outcome = transact(async (tx) => {
+            tx["put"]?.("sold", value);
+            tx["increment"]?.("name");
+            await rest(tx);
+          });
+          await expect(outcome).rejects.toThrow("not a whole number");
+        }
+      expect([await state(), unhandled]).toEqual([before, []]);
+
+      for (const transact of transactions)
+        await transact(async (tx) => {
+          await expect(tx["increment"]?.("name")).rejects.toThrow("not a whole number");
+          tx["put"]?.("sold", value);
+        });
+      expect(await items["get"]?.("sold")).toBeDefined();
+    });
+  },
+);
+
+test("a job that a transaction adds or removes without await does not end the process when its function throws", async () => {
+  const db = await openHere(":memory:");
+  const [mail, unhandled] = [await db.queue("mail"), unhandledRejections()];
+
+  const outcome = db.transaction((transaction) => {
+    void transaction.in(mail).add(1, { id: "a" });
+    void mail.add(2, { id: "b", transaction });
+    void transaction.in(mail).remove("c");
+    throw new Error("sold out");
+  });
+
+  await expect(outcome).rejects.toThrow("sold out");
+  expect([await mail.get("a"), await mail.get("b")]).toEqual([undefined, undefined]);
+  await nextTurn();
+  expect(unhandled).toEqual([]);
+});
+
+describe.each([
+  ["open", () => openHere(":memory:")],
+  ["openVolume", async () => (await newVolume()).volume],
+  ["a client", () => newClient()],
+] as const)("the objects of %s", (_name, open) => {
+  async function newStore() {
+    const owner = await open();
+    const files = await owner.objects("files");
+    await files.put("contract", "the only copy");
+    const transact = async (run: () => unknown) =>
+      await calls(owner)["transaction"]?.(async () => await run());
+    return { owner, files, transact, content: () => text(files.stream("contract")) };
+  }
+
+  test("do not stay changed when a transaction fails, unless their store is independent", async () => {
+    const { owner, files, transact, content } = await newStore();
+    const independent = await owner.objects("files", { independent: true });
+
+    for (const change of [
+      () => files.put("contract", "other"),
+      () => files.append("contract", "more"),
+      () => files.delete("contract"),
+      () => void files.delete("contract"),
+      ...("dropObjectStore" in owner ? [() => owner.dropObjectStore("files")] : []),
+    ])
+      await expect(transact(change)).rejects.toMatchObject({ code: "mistake.transaction" });
+
+    expect(await transact(content)).toBe("the only copy");
+    await transact(() => independent.append("contract", "!"));
+    expect(await content()).toBe("the only copy!");
+    await expect(owner.objects("files", { independent: 1 as never })).rejects.toThrow("independent");
+  });
+
+  test("are not replaced by the rest of a stream that was read", async () => {
+    const { files, content } = await newStore();
+    const request = new Request("http://localhost/", { method: "PUT", body: "{}" });
+    const [whole, begun, web] = [
+      Readable.from(["a"]),
+      Readable.from(["a", "b"]),
+      ReadableStream.from(["a", "b"]),
+    ];
+    await Promise.all([request.json(), whole.toArray(), once(begun, "readable")]);
+    begun.read();
+    const reader = web.getReader();
+    await reader.read();
+    reader.releaseLock();
+
+    for (const source of [request, whole, begun, web])
+      for (const call of ["put", "append"] as const)
+        await expect(files[call]("contract", source)).rejects.toMatchObject({ code: "mistake.stream" });
+
+    expect(await content()).toBe("the only copy");
+    await files.put("contract", begun.iterator());
+    expect(await content()).toBe("b");
+  });
+
+  test.each<[string, (request: IncomingMessage, response: ServerResponse) => Promise<unknown>]>([
+    ["a body parser has read", (request) => text(request)],
+    ["was answered before", (_request, response) => once(response.end(), "finish")],
+  ])("are not emptied by a request that %s", async (_how, before) => {
+    const { files, content } = await newStore();
+    await using server = createServer().listen(0, "127.0.0.1");
+    await once(server, "listening");
+    const { port } = server.address() as AddressInfo;
+    const answer = fetch(`http://127.0.0.1:${port}/`, { method: "PUT", body: "{}" });
+    const [request, response] = await once(server, "request");
+
+    await before(request, response);
+    const [outcome] = await Promise.allSettled([files.put("contract", request)]);
+    response.end();
+    await (await answer).text();
+
+    expect(outcome).toMatchObject({ reason: { code: "mistake.stream" } });
+    expect(await content()).toBe("the only copy");
+  });
+});
+
+test("an object does not stay deleted when the function of update fails, unless its store is independent", async () => {
+  const db = await openHere(":memory:");
+  const [users, files] = [await db.collection("users"), await db.objects("files")];
+  await Promise.all([users.put("ada", {}), files.put("portrait", "…")]);
+  const dropPortrait = (store: typeof files) =>
+    users.update("ada", async () => ({ hadPortrait: await store.delete("portrait") }));
+
+  await expect(dropPortrait(files)).rejects.toMatchObject({ code: "mistake.transaction" });
+  await dropPortrait(await db.objects("files", { independent: true }));
+
+  expect(await users.get("ada")).toEqual({ hadPortrait: true });
+});
+
+test.each(["collection", "dataset", "queue", "objects"])(
+  "db.snapshot does not promise a rollback that restores nothing, if the data is in db.%s()",
+  async (call) => {
+    const db = await openHere(":memory:", { limitBytes: 2 ** 20 });
+    await db.snapshot("alone");
+    await calls(db)[call]?.("users");
+
+    await expect(db.snapshot("before")).rejects.toMatchObject({
+      code: "mistake.snapshot",
+      message: expect.stringMatching(/users".*each collection or dataset/),
+    });
+
+    await (await db.dataset("main")).snapshot("meant");
+    await Promise.all([db.put("a", 1), db.snapshot("filled")]);
+    expect((await db.snapshots()).map(({ name }) => name)).toEqual(["alone", "meant", "filled"]);
+  },
+);
 
 describe("a queue", () => {
   const WRITES: (readonly [string, ...unknown[]])[] = [

@@ -18,7 +18,7 @@ import {
   settingsOf,
 } from "@holdfast/remote/internal";
 import type { RecordedDataset } from "@holdfast/values";
-import type { DatasetOptions } from "@holdfast/volume-node";
+import type { DatasetOptions, IndependenceOptions } from "@holdfast/volume-node";
 import { CallChecks, clientPorts, datasetOptionsOf, VolumeChecks } from "@holdfast/volume-node/light";
 import { outcomeOfCall } from "../calls/call-errors.ts";
 import type { Checking } from "../collection/options.ts";
@@ -86,6 +86,17 @@ export class RemoteVolume extends DatasetsVolume {
 
   override destroyDataset(...call: Parameters<DatasetsVolume["destroyDataset"]>): Promise<void> {
     return this.#checks.call("destroyDataset", call[1], () => super.destroyDataset(...call));
+  }
+
+  override objects(
+    name: string,
+    options?: Parameters<DatasetsVolume["objects"]>[1] & IndependenceOptions,
+  ): ReturnType<DatasetsVolume["objects"]> {
+    return this.#checks.store(options, (own) => super.objects(name, own));
+  }
+
+  override dropObjectStore(name: string, options?: SignalOptions): Promise<boolean> {
+    return this.#checks.call("dropObjectStore", options, () => super.dropObjectStore(name, options));
   }
 
   override batch: DatasetsVolume["batch"] = (

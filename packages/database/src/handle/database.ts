@@ -81,7 +81,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
 
   /** @internal */
   constructor(parts: ItemsParts<T>, encoding: ValueEncoding<T> | undefined) {
-    super(MAIN, parts, new CallReporter(parts.scope.shared, { collection: MAIN }));
+    super(MAIN, { ...parts, isDatabase: true }, new CallReporter(parts.scope.shared, { collection: MAIN }));
     this.#scope = parts.scope;
     this.#encoding = encoding;
     this.#checks = parts.checks;

@@ -387,7 +387,10 @@ export class Items<T = unknown> {
     return await outsideMigration(() => scope.write(read));
   }
 
-  /** Takes a named snapshot of the current state of this dataset. */
+  /**
+   * Takes a named snapshot of the current state of this dataset. On a database that is only "main", so there the call is refused if "main" is
+   * empty and another dataset, a collection, a queue or a store exists.
+   */
   async snapshot(name: string, options?: SignalOptions): Promise<SnapshotInfo> {
     return await takeSnapshot(this.#parts, name, signalOf(options));
   }

@@ -1,6 +1,7 @@
 /* The snapshots of a database's dataset. A change that is retried after a rejoin may already have been made. */
 import { checkText, copyBytes, signalOf, type SignalOptions } from "@holdfast/environment/internal";
 import {
+  countRange,
   type DatasetPort,
   type DatasetScanOptions,
   decodeEntry,
@@ -12,10 +13,11 @@ import {
   itemsOf,
   type Pages,
   pastOf,
+  refusalOf,
   type Snapshot,
   type SnapshotInfo,
 } from "@holdfast/item-store/internal";
-import type { Lasting } from "@holdfast/volume-node/light";
+import type { Lasting, Membership } from "@holdfast/volume-node/light";
 import { equalBytes } from "@holdfast/wire-format/internal";
 import { keysOf, requireKey } from "./arguments.ts";
 import { scanOrRefusal } from "../calls/call-errors.ts";
@@ -23,6 +25,7 @@ import { type CallReporter, reportCalls } from "../calls/call-reporter.ts";
 import { type KeyRangeOptions, type PageOptions, pageRangeOf, rangeOf } from "../calls/options.ts";
 import { change } from "../calls/remedies.ts";
 import { collect } from "../calls/runner.ts";
+import { isLedgerName } from "../limits/ledger-name.ts";
 import type { Scope } from "../handle/scope.ts";
 import type { DatasetParts, ItemsParts } from "../transactions/transaction-types.ts";
 
@@ -31,20 +34,38 @@ import type { DatasetParts, ItemsParts } from "../transactions/transaction-types
  * writes of this thread.
  */
 export function takeSnapshot(
-  { scope, dataset: lasting, line }: DatasetParts,
+  { scope, dataset: lasting, line, identity, isDatabase }: DatasetParts,
   name: string,
   signal: AbortSignal | undefined,
 ): Promise<SnapshotInfo> {
   let hasBegun = false;
-  const take = async (dataset: DatasetPort): Promise<SnapshotInfo> => {
+  const take = async (dataset: DatasetPort, membership: Membership): Promise<SnapshotInfo> => {
     const find = async (): Promise<SnapshotInfo | undefined> =>
       (await pastOf(dataset).snapshots({ signal })).find((snapshot) => snapshot.name === name);
     const found = await find();
     if (found !== undefined && hasBegun) return found;
+    if (isDatabase === true && identity.kind === undefined) await checkHoldsData(dataset, membership, signal);
     hasBegun = found === undefined;
     return await pastOf(dataset).snapshot(name, { signal });
   };
   return scope.write(() => line.read({}, () => scope.shared.change(lasting, take, signal), { signal }));
+}
+
+/** Refuses a snapshot of an empty "main" beside other data: its rollback would succeed, and restore nothing. */
+async function checkHoldsData(
+  main: DatasetPort,
+  { volume: { member } }: Membership,
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const datasets = await member.datasets({ signal });
+  const other =
+    datasets.findLast((name) => name !== main.name && !isLedgerName(name)) ??
+    (await member.objectStores({ signal }))[0]?.name;
+  if (other === undefined || (await countRange(main, { limit: 1, signal })) > 0) return;
+  const text =
+    `covers only the dataset "main", which is empty, and not "${other}" or anything else in the database: call snapshot() on each collection or dataset, ` +
+    'or db.backup(path) for everything; if "main" is meant, call it on db.dataset("main")';
+  throw refusalOf({ code: "mistake.snapshot", text }, "db.snapshot()");
 }
 
 /** Rolls a dataset back. Like any write, it is retried only if it is known to have had no effect. */

@@ -7,12 +7,14 @@ import {
   oneOf,
   type OptionChecks,
   optionsOf,
+  settling,
   SIGNAL_OPTIONS,
   type SignalOptions,
 } from "@holdfast/environment/internal";
 import type { AppendOptions, ObjectStore, OpenObject, PutOptions } from "@holdfast/object-store";
 import { WEIGHTS } from "@holdfast/item-store/internal";
-import { isInMigration, lastingStore, openStores } from "@holdfast/volume-node/light";
+import type { IndependenceOptions } from "@holdfast/volume-node";
+import { CallChecks, isInMigration, lastingStore, openStores } from "@holdfast/volume-node/light";
 import { CallReporter, reportCalls } from "../calls/call-reporter.ts";
 import { closerOf, closeWithScope, steps } from "../handle/dropped.ts";
 import { ObjectWrites } from "./object-writes.ts";
@@ -26,7 +28,7 @@ export type Objects = Pick<
 >;
 
 /** How to open an object store. */
-export interface ObjectsOptions extends SignalOptions {
+export interface ObjectsOptions extends IndependenceOptions, SignalOptions {
   /** If false, a missing store is not created. Default true. */
   readonly create?: boolean | undefined;
   /** The most bytes that the store may hold; `Infinity` removes the limit. It is kept on the volume. */
@@ -39,6 +41,7 @@ const STORE: OptionChecks<ObjectsOptions> = {
   create: checkBoolean,
   limitBytes: checkedLater,
   encoding: oneOf("bytes"),
+  independent: checkBoolean,
   signal: checkSignal,
 };
 const FETCH = { onWait: checkFunction, signal: checkSignal };
@@ -70,7 +73,7 @@ export async function openObjects(
   name: string,
   given: ObjectsOptions | undefined,
 ): Promise<Objects> {
-  const { encoding: _, ...options } = optionsOf(given, STORE);
+  const { encoding: _, independent, ...options } = optionsOf(given, STORE);
   if (options.limitBytes !== undefined) scope.checkWritable();
   const stores = await scope.call(() =>
     openStores(
@@ -85,14 +88,22 @@ export async function openObjects(
   const reporter = new CallReporter(scope.shared, { collection: name });
   const stepsOf = <T>(call: string, begin: () => AsyncIterator<T>): AsyncGenerator<T, void, void> =>
     reporter.steps(call, steps(scope, keepOutcome(begin)));
+  const checks = new CallChecks(
+    { bodies: scope.shared.bodies, clock: scope.shared },
+    { of: "store", independent },
+  );
+  const change = <R>(call: string, work: () => Promise<R>): Promise<R> =>
+    settling(() => {
+      checks.plain(call);
+      return scope.write(work, WEIGHTS.heavy);
+    });
   const objects: Objects = {
     name,
     put: (object, source, options) =>
-      scope.write(() => writes.put(object, source, optionsOf(options, PUT)), WEIGHTS.heavy),
+      change("put", () => writes.put(object, source, optionsOf(options, PUT))),
     append: (object, source, options) =>
-      scope.write(() => writes.append(object, source, optionsOf(options, APPEND)), WEIGHTS.heavy),
-    delete: (object, options) =>
-      scope.write(() => writes.delete(object, optionsOf(options, DELETE)), WEIGHTS.heavy),
+      change("append", () => writes.append(object, source, optionsOf(options, APPEND))),
+    delete: (object, options) => change("delete", () => writes.delete(object, optionsOf(options, DELETE))),
     stat: (object, options) => scope.call(() => store.stat(object, optionsOf(options, FETCH))),
     read: (object, options) => scope.call(() => store.read(object, optionsOf(options, READ))),
     usage: (options) => scope.call(() => store.usage(optionsOf(options, SIGNAL_OPTIONS))),

@@ -2,7 +2,7 @@
  * The calls of a transaction in one dataset. Each call is checked and encoded here, waits for earlier calls on its keys,
  * and goes to the store's current attempt. The calls are fields, so that a body may destructure them.
  */
-import { keepOutcome, type MaybePromise, signalOf } from "@holdfast/environment/internal";
+import { andThen, keepOutcome, type MaybePromise, settling, signalOf } from "@holdfast/environment/internal";
 import {
   checkStep,
   decodeEntry,
@@ -18,6 +18,7 @@ import {
   type TransactionPort,
   userKeyBytes,
 } from "@holdfast/item-store/internal";
+import { optionalRead } from "@holdfast/volume-node/light";
 import { keysOf, requireKey, timedOptionsOf } from "../items/arguments.ts";
 import { COUNT_OPTIONS, SET_OPTIONS, type KeyRangeOptions, pageRangeOf, rangeOf } from "../calls/options.ts";
 import type { CallKeys } from "../order/call-line.ts";
@@ -37,6 +38,8 @@ export interface BodyRun<T> extends Pick<Transaction<T>, "in" | "transaction"> {
    * ephemeral item.
    */
   storing(options: PutOptions | undefined): PutOptions;
+  /** Returns the promise for a write that the body need not await. */
+  optional<R>(write: Promise<R>): Promise<R>;
   /** Notes an increment, whose value the codec does not see. */
   counting(): void;
   /**
@@ -61,26 +64,32 @@ export class TransactionCalls<T> implements Transaction<T> {
     ({ in: this.in, transaction: this.transaction } = run);
   }
 
-  readonly get: Transaction<T>["get"] = async (key: string, options?: object) => {
-    this.#enter("get", [requireKey(key)], "read");
-    return this.#port.view(key, (lent) => decodeLent(this.#codec, key, lent), signalOf(options));
-  };
+  readonly get: Transaction<T>["get"] = (key: string, options?: object) =>
+    this.#read(() => {
+      this.#enter("get", [requireKey(key)], "read");
+      return this.#port.view(key, (lent) => decodeLent(this.#codec, key, lent), signalOf(options));
+    });
 
-  readonly getMany: Transaction<T>["getMany"] = async (given: readonly string[], options?: object) => {
-    const keys = keysOf(given);
-    this.#enter("getMany", keys, "read");
-    return decodeValues(this.#codec, keys, await this.#port.getMany(keys, signalOf(options)));
-  };
+  readonly getMany: Transaction<T>["getMany"] = (given: readonly string[], options?: object) =>
+    this.#read(() => {
+      const keys = keysOf(given);
+      this.#enter("getMany", keys, "read");
+      return andThen(this.#port.getMany(keys, signalOf(options)), (values) =>
+        decodeValues(this.#codec, keys, values),
+      );
+    });
 
-  readonly has: Transaction<T>["has"] = async (key, options) => {
-    this.#enter("has", [requireKey(key)], "read");
-    return this.#port.view(key, (lent) => lent !== undefined, signalOf(options));
-  };
+  readonly has: Transaction<T>["has"] = (key, options) =>
+    this.#read(() => {
+      this.#enter("has", [requireKey(key)], "read");
+      return this.#port.view(key, (lent) => lent !== undefined, signalOf(options));
+    });
 
-  readonly lifetime: Transaction<T>["lifetime"] = async (key, options) => {
-    this.#enter("lifetime", [requireKey(key)], "read");
-    return this.#port.lifetime(key, signalOf(options));
-  };
+  readonly lifetime: Transaction<T>["lifetime"] = (key, options) =>
+    this.#read(() => {
+      this.#enter("lifetime", [requireKey(key)], "read");
+      return this.#port.lifetime(key, signalOf(options));
+    });
 
   readonly scan: Transaction<T>["scan"] = (options?: KeyRangeOptions) =>
     this.#scan("scan", options, (entry) => decodeEntry(this.#codec, entry));
@@ -88,17 +97,19 @@ export class TransactionCalls<T> implements Transaction<T> {
   readonly keys: Transaction<T>["keys"] = (options) =>
     this.#scan("keys", options, ({ key }) => decodeKey(key));
 
-  readonly page: Transaction<T>["page"] = async (options: KeyRangeOptions): Promise<EncodedEntry<T>[]> => {
-    const range = pageRangeOf(options);
-    this.#enter("page", range, "read", options);
-    return await this.#port.page(range, (entry) => decodeEntry(this.#codec, entry));
-  };
+  readonly page: Transaction<T>["page"] = (options: KeyRangeOptions): Promise<EncodedEntry<T>[]> =>
+    this.#read(() => {
+      const range = pageRangeOf(options);
+      this.#enter("page", range, "read", options);
+      return this.#port.page(range, (entry) => decodeEntry(this.#codec, entry));
+    });
 
-  readonly count: Transaction<T>["count"] = async (options) => {
-    const range = rangeOf(options);
-    this.#enter("count", range, "read", options);
-    return await this.#port.count(range);
-  };
+  readonly count: Transaction<T>["count"] = (options) =>
+    this.#read(() => {
+      const range = rangeOf(options);
+      this.#enter("count", range, "read", options);
+      return this.#port.count(range);
+    });
 
   readonly put: Transaction<T>["put"] = (key, value, options) => {
     this.#enter("put", [requireKey(key)], options?.keepLifetime === true ? "both" : "write", options);
@@ -114,23 +125,38 @@ export class TransactionCalls<T> implements Transaction<T> {
     this.#run.written?.([key]);
   };
 
-  readonly increment: Transaction<T>["increment"] = async (key, by = 1, options) => {
-    this.#enter("increment", [requireKey(key)], "both", options);
-    const own = this.#run.storing(timedOptionsOf(options, COUNT_OPTIONS));
-    checkStep("by", by);
-    this.#run.counting();
-    const sum = this.#port.increment(key, by, own);
-    this.#run.written?.(sum.then(() => [key]));
-    return await sum;
-  };
+  readonly increment: Transaction<T>["increment"] = (key, by = 1, options) =>
+    this.#write(() => {
+      this.#enter("increment", [requireKey(key)], "both", options);
+      const own = this.#run.storing(timedOptionsOf(options, COUNT_OPTIONS));
+      checkStep("by", by);
+      this.#run.counting();
+      const sum = this.#port.increment(key, by, own);
+      this.#run.written?.(sum.then(() => [key]));
+      return sum;
+    });
 
-  readonly deleteRange: Transaction<T>["deleteRange"] = async (options) => {
-    const range = rangeOf(options);
-    this.#enter("deleteRange", range, "both", options);
-    const deleted = this.#port.deleteRange(deletedRangeOf(range));
-    this.#run.written?.(deleted.then((keys) => keys.map((key) => decodeKey(userKeyBytes(key)))));
-    return (await deleted).length;
-  };
+  readonly deleteRange: Transaction<T>["deleteRange"] = (options) =>
+    this.#write(async () => {
+      const range = rangeOf(options);
+      this.#enter("deleteRange", range, "both", options);
+      const deleted = this.#port.deleteRange(deletedRangeOf(range));
+      this.#run.written?.(deleted.then((keys) => keys.map((key) => decodeKey(userKeyBytes(key)))));
+      return (await deleted).length;
+    });
+
+  #read<R>(read: () => MaybePromise<R>): Promise<R> {
+    try {
+      const result = read();
+      return result instanceof Promise ? optionalRead(result) : Promise.resolve(result);
+    } catch (error) {
+      return optionalRead(Promise.reject(error));
+    }
+  }
+
+  #write<R>(write: () => Promise<R>): Promise<R> {
+    return this.#run.optional(settling(write));
+  }
 
   #scan<R>(
     call: "scan" | "keys",

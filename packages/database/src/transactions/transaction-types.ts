@@ -66,6 +66,8 @@ export interface DatasetParts {
   readonly recorded?: DatasetEncoding | undefined;
   /** True for the values of a write that were encoded before the handle knew that record. */
   readonly isGuessed?: boolean;
+  /** True for the handle that `open` returns, which a program may take for the whole database. */
+  readonly isDatabase?: boolean;
 }
 
 /** The internal state of a dataset's handle, including the codec of its values and its size limit. */

@@ -23,7 +23,7 @@ import {
   TransactionPort,
   WEIGHTS,
 } from "@holdfast/item-store/internal";
-import { type BoundHandle, type Membership } from "@holdfast/volume-node/light";
+import { type BoundHandle, type Membership, OptionalWrites } from "@holdfast/volume-node/light";
 import type { DatasetEncoding } from "../items/dataset-encoding.ts";
 import { Tally, TallyShards } from "../limits/tally.ts";
 import { noteThrownByProgram } from "../calls/call-errors.ts";
@@ -129,6 +129,7 @@ export function transactWithin<R>(
         let result: R;
         try {
           result = await (trace === undefined ? runBody() : trace.run(inner, runBody));
+          if (run.writes !== undefined) await run.writes.finish();
         } catch (error) {
           if (trace !== undefined) noteThrownByProgram(error);
           throw (ofBody = error);
@@ -174,6 +175,8 @@ class RunOfBody {
   hasPut = false;
   /** The encodings that may have to be recorded before the commit. */
   encodings: Set<DatasetEncoding> | undefined;
+  /** The writes with a result. Undefined while there is none. */
+  writes: OptionalWrites | undefined;
   readonly #options: RunOptions;
   #joined: JoinedFunctions | undefined;
   #writesCount = 0;
@@ -200,10 +203,11 @@ class RunOfBody {
         this.hasPut = true;
         return owned(scope, bound.membership, options);
       },
+      optional: (write) => this.#optional(write),
       counting: () => parts.recorded?.codec.noteIncrement(),
       written: limit && (this.tally ??= new Tally(this.within)).noter(limit),
       in: (other) => this.#enter(other, joined),
-      transaction: (run, options) => this.#join({ parts, joined }, run, options),
+      transaction: (run, options) => this.#optional(this.#join({ parts, joined }, run, options)),
     });
   }
 
@@ -213,6 +217,10 @@ class RunOfBody {
       now?.membership === bound.membership ? now.value : bound.value.beside(identity, durability);
     if (present !== now?.value) recorded?.guard(present);
     return new TransactionPort(attempt, present);
+  }
+
+  #optional<R>(write: Promise<R>): Promise<R> {
+    return (this.writes ??= new OptionalWrites()).add(write);
   }
 
   /** Makes a call of the body wait for the earlier calls of the program on its keys. */

@@ -1,6 +1,8 @@
+import { createReadStream } from "node:fs";
+import { Writable } from "node:stream";
+import { pipeline } from "node:stream/promises";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { newFolder, Program } from "@holdfast/workplace";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { KeyvHoldfast } from "../adapters.ts";
 import type { Database } from "../../src/index.ts";
 import { all, openHere } from "../stage.ts";
@@ -31,6 +33,16 @@ test.each<[string, (db: Database) => unknown]>([
   [
     "a put within a transaction of another database",
     async (db) => await (await newDatabase()).transaction(() => db.put("a", 2)),
+  ],
+  ["a put in a timer", (db) => new Promise((resolve) => setTimeout(() => resolve(db.put("a", 2))))],
+  ["a put in a tick", (db) => new Promise((resolve) => process.nextTick(() => resolve(db.put("a", 2))))],
+  [
+    "a put in the callback of a stream",
+    (db) =>
+      pipeline(
+        createReadStream(import.meta.filename),
+        new Writable({ write: (_chunk, _encoding, done) => void db.put("a", 2).then(() => done(), done) }),
+      ),
   ],
   ["a new job", async (db) => await (await db.queue("mail")).add(1)],
   ["the removal of a job", async (db) => await (await db.queue("mail")).remove("job")],
@@ -72,19 +84,26 @@ test("a branch that a body first takes after many runs is refused too, and leave
   expect(await db.get("a")).toBeUndefined();
 });
 
-test("a timer or a tick that a body starts is not taken for it after an await", async () => {
+test("a pool that a function has started calls back freely once it has ended, also while another one runs", async () => {
   const db = await newDatabase();
-  const later = (start: (callback: () => void) => unknown) =>
-    new Promise((resolve) => start(() => resolve(nextTurn().then(() => db.increment("calls")))));
+  const callbacks: (() => void)[] = [];
+  let pool: NodeJS.Timeout | undefined;
+  onTestFinished(() => clearInterval(pool));
+  const inPool = (work: () => unknown) =>
+    new Promise((resolve) => {
+      pool ??= setInterval(() => callbacks.shift()?.(), 1);
+      callbacks.push(() => resolve(work()));
+    });
 
-  await db.transaction(() =>
-    Promise.all([later(setImmediate), later((call) => process.nextTick(call)), later(setTimeout)]),
-  );
+  await expect(db.transaction(() => inPool(() => Promise.reject(new Error("no"))))).rejects.toThrow("no");
+  await inPool(() => db.increment("calls"));
+  const ofRequest = inPool(() => db.transaction((tx) => tx.increment("calls")));
+  await db.transaction(() => ofRequest);
 
-  expect(await db.get("calls")).toBe(3);
+  expect(await db.get("calls")).toBe(2);
 });
 
-test("requests, timers, workers, leaders, adapters and other databases are not taken for the body", async () => {
+test("requests, workers, leaders, adapters and other databases are not taken for the body", async () => {
   const [db, other] = [await newDatabase(), await newDatabase()];
   const [mail, cache] = [await db.queue("mail"), new KeyvHoldfast(db)];
   await mail.add(1);
@@ -94,7 +113,6 @@ test("requests, timers, workers, leaders, adapters and other databases are not t
   const { later } = await db.transaction(async () => {
     begun.resolve();
     await request;
-    await new Promise((resolve) => setTimeout(() => resolve(db.put("timer", 1)), 0));
     await new Promise((resolve) => mail.work(() => resolve(db.put("job", 1))));
     await db.leader("one", () => db.put("leader", 1));
     await Promise.all([
@@ -110,26 +128,5 @@ test("requests, timers, workers, leaders, adapters and other databases are not t
     await later;
   });
 
-  expect(await all(db.keys())).toEqual(["job", "later", "leader", "request", "timer"]);
-});
-
-test("the hooks on promises are gone when no function runs", async () => {
-  const program = new Program(
-    await newFolder(),
-    `const db = await open(":memory:"), hooks = { installed: 0, removed: 0 };
-    const { promiseHooks } = await import("node:v8"), { createHook } = promiseHooks;
-    promiseHooks.createHook = (given) => {
-      const stop = createHook(given);
-      hooks.installed += 1;
-      return () => { hooks.removed += 1; stop(); };
-    };
-    for (let index = 0; index < 50; index += 1)
-      await Promise.allSettled([db.transaction((tx) => (index % 2 === 0 ? tx : db).increment("a"))]);
-    console.log(JSON.stringify({ hooks, count: await db.get("a") }));`,
-  );
-
-  expect(JSON.parse(String(await program.line()))).toEqual({
-    hooks: { installed: 50, removed: 50 },
-    count: 25,
-  });
+  expect(await all(db.keys())).toEqual(["job", "later", "leader", "request"]);
 });

@@ -3,7 +3,7 @@ import { visible } from "@holdfast/environment/internal";
 
 /** What is wrong with a call. */
 export interface Mistake {
-  readonly code: `mistake.${"transaction" | "migration" | "range" | "encoding" | "lifetime"}`;
+  readonly code: `mistake.${"transaction" | "migration" | "range" | "encoding" | "lifetime" | "snapshot"}`;
   /** The message after its subject. It ends with the advice. */
   readonly text: string;
 }

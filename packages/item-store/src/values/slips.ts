@@ -20,7 +20,7 @@ export function placeOf(path: FieldPath): string {
 }
 
 /** True for a promise, and for any other object with a method `then`. */
-export function isThenable(value: unknown): boolean {
+export function isThenable(value: unknown): value is PromiseLike<unknown> {
   const isObject = (typeof value === "object" && value !== null) || typeof value === "function";
   return isObject && typeof (value as { readonly then?: unknown }).then === "function";
 }

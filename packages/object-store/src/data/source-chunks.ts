@@ -13,6 +13,13 @@ interface ServerRequest {
 
 type WebRequest = Extract<ObjectSource, { readonly bodyUsed: boolean }>;
 
+/** How Node.js and Bun show that a web stream has been read. */
+const IS_DISTURBED = Symbol.for("nodejs.stream.disturbed");
+
+const WAS_READ =
+  "source is a stream or a request that has been read already, wholly or in part, so its bytes would be missing: " +
+  "pass it before a body parser or other code reads it, or store what that code has read";
+
 /** Accepts a source that is neither text nor bytes. @throws TypeError */
 export function checkChunkedSource(source: unknown): void {
   if (
@@ -20,7 +27,7 @@ export function checkChunkedSource(source: unknown): void {
     source !== null &&
     (isIterable(source) || has(source, "stream") || isWebRequest(source))
   )
-    return;
+    return checkUnread(source);
   throw wrongType(
     "source",
     "a string, a Uint8Array, a Blob, a Request or an iterable of strings and bytes",
@@ -31,11 +38,29 @@ export function checkChunkedSource(source: unknown): void {
 /** The chunks of a source. Closing them early closes the source, unless that is a request which still needs its answer. */
 export function chunksOfSource(source: ObjectSource): Chunks {
   if (typeof source === "string" || ArrayBuffer.isView(source)) return [source];
+  // A stream that flows may have lost bytes since the call.
+  checkUnread(source);
   if (isServerRequest(source)) return bodyOf(source);
   // The body of a Request, like the stream of a Blob, is iterable in all supported runtimes.
   if (isWebRequest(source))
     return source.body === null ? [] : webBodyOf(source.body as AsyncIterable<Uint8Array>);
   return isIterable(source) ? source : (source.stream() as Chunks);
+}
+
+/** A stream that was read ends without an error, so its rest would replace the object. */
+function checkUnread(source: object): void {
+  const ofDeno = Object.getOwnPropertySymbols(source).filter((key) => key.description === "[[disturbed]]");
+  const marks = ["bodyUsed", "readableDidRead", "readableEnded", IS_DISTURBED, ...ofDeno];
+  if (marks.some((mark) => Reflect.get(source, mark) === true) || isDiscarding(source))
+    throw Object.assign(new TypeError(WAS_READ), { code: "mistake.stream" });
+}
+
+/** True for a stream of Node.js that flows without a reader, as a request does once it has been answered. */
+function isDiscarding(source: {
+  readonly readableFlowing?: unknown;
+  listenerCount?(event: string): number;
+}): boolean {
+  return source.readableFlowing === true && source.listenerCount?.("data") === 0;
 }
 
 /** Destroying a request would reset its connection. So its rest is discarded, as Node.js does with a body that nobody reads. */

@@ -47,8 +47,11 @@ export class CallChecks {
   /** Checks a call that is not made through a transaction. */
   plain(call: string, options?: unknown): void {
     const run = this.bodies.calling;
-    if (run !== undefined && (run.isConfined === true || this.#handle.independent !== true))
-      throw refusalIn(run, call, this.#handle.of);
+    if (run !== undefined) {
+      const { of, independent } = this.#handle;
+      // Objects have no place in the order of calls, so they cannot wait for the write that runs confined code.
+      if (independent !== true || (run.isConfined && of !== "store")) throw refusalIn(run, call, of);
+    }
     this.given(call, options);
   }
 

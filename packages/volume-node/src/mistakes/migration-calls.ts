@@ -2,20 +2,9 @@
  * Keeps the function of a migration to reads. It also runs in a dry run and in a rehearsal that fails, so its writes would stay although
  * its results do not. The rule holds for all databases of the thread, and for independent handles.
  */
-import { AsyncLocalStorage } from "node:async_hooks";
-import { isThenable, refusalOf } from "@holdfast/item-store/internal";
-import { failRun, type Run } from "./bypasses.ts";
-
-/** The collections of one database that a function may not read, because the same release migrates them. */
-export interface Unreadable {
-  readonly database: object;
-  readonly names: ReadonlySet<string>;
-}
-
-interface MigrationRun extends Run {
-  readonly unreadable: Unreadable;
-  isOver: boolean;
-}
+import { refusalOf } from "@holdfast/item-store/internal";
+import { failRun } from "./bypasses.ts";
+import { follow, type MigrationRun, running, type Unreadable } from "./running-functions.ts";
 
 const READS: ReadonlySet<string> = new Set(
   "changePages changes check count estimateChanges explain get getMany has indexes keys lifetime page pages scan totals tryGet tryGetMany view watch".split(
@@ -26,36 +15,21 @@ const READS: ReadonlySet<string> = new Set(
 const WRITING =
   "is called in the function of a migration, which may only read: return the new record, and make other changes before or after the release";
 
-const runs: AsyncLocalStorage<MigrationRun | undefined> = new AsyncLocalStorage();
-
-/** Calls the function of a migration. A call that is refused fails it, even if it catches the error or does not await the call. */
+/** Calls the function of a migration. */
 export function asMigration(unreadable: Unreadable, work: () => unknown): unknown {
-  const run: MigrationRun = { unreadable, isOver: false, refusal: undefined };
-  const accept = (result: unknown): unknown => {
-    if (run.refusal !== undefined) throw run.refusal;
-    return result;
-  };
-  let isPending = false;
-  try {
-    const result = runs.run(run, work);
-    isPending = isThenable(result);
-    if (!isPending) return accept(result);
-    return Promise.resolve(result)
-      .then(accept)
-      .finally(() => (run.isOver = true));
-  } finally {
-    run.isOver = !isPending;
-  }
+  const run: MigrationRun = { unreadable, isOver: false };
+  return follow(run, { body: running.getStore()?.body, migration: run }, work);
 }
 
 /** True if the caller is the running function of a migration. */
 export function isInMigration(): boolean {
-  return runs.getStore()?.isOver === false;
+  return running.getStore()?.migration?.isOver === false;
 }
 
 /** Calls code that is no part of a migration's function, although that may have started it. */
 export function outsideMigration<R>(work: () => R): R {
-  return isInMigration() ? runs.run(undefined, work) : work();
+  if (!isInMigration()) return work();
+  return running.run({ body: running.getStore()?.body, migration: undefined }, work);
 }
 
 /**
@@ -69,7 +43,7 @@ export function refusalInMigration(
   database?: object,
   collection?: string,
 ): TypeError | undefined {
-  const run = runs.getStore();
+  const run = running.getStore()?.migration;
   if (run === undefined || run.isOver) return undefined;
   const refuse = (text: string): TypeError =>
     failRun(

@@ -8,7 +8,7 @@ import {
   type RecordedDataset,
   type ValueEncoding,
 } from "@holdfast/values";
-import { outsideBodies } from "./watched-bodies.ts";
+import { outsideBodies } from "./running-functions.ts";
 
 /** What the views of one dataset's handle share. */
 export interface ViewedDataset extends HandleVolume {

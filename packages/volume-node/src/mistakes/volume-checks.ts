@@ -13,6 +13,7 @@ import {
 } from "@holdfast/environment/internal";
 import type { ChangesOptions, Dataset } from "@holdfast/item-store";
 import { changeInBytes, encodeChanges, type Mistake, WEIGHTS } from "@holdfast/item-store/internal";
+import type { ObjectStore } from "@holdfast/object-store";
 import { nodeClock } from "@holdfast/platform-node";
 import {
   EncodingRecord,
@@ -24,6 +25,7 @@ import { HeldCalls } from "./held-calls.ts";
 import { type ViewedDataset, ViewEncoding } from "./view-encodings.ts";
 import { arrivesTwice } from "./bypasses.ts";
 import { CallChecks, type IndependenceOptions, type Surroundings } from "./call-checks.ts";
+import { optionalRead, OptionalWrites } from "./unawaited-calls.ts";
 import { WatchedBodies } from "./watched-bodies.ts";
 import { pendingCalls } from "../memory/heap-limit.ts";
 
@@ -40,7 +42,7 @@ interface View {
   readonly encoding: ViewEncoding;
 }
 
-type Shapes = Partial<Record<keyof Dataset, Shape>>;
+type Shapes = Partial<Record<keyof Dataset | keyof ObjectStore, Shape>>;
 
 const DATASET_OPTIONS: OptionChecks<DatasetOptions> = { independent: checkBoolean, signal: checkSignal };
 
@@ -82,6 +84,8 @@ const OF_CHANGES: Shapes = {
   estimateChanges: ["promise", 0],
 };
 
+const OF_STORE: Shapes = { put: ["promise"], append: ["promise"], delete: ["promise"] };
+
 const OF_ACCESS: Shapes = { batch: ["promise", 1], pages: ["iterator", 1] };
 
 /** The checked options of `volume.dataset`. */
@@ -100,6 +104,7 @@ export class VolumeChecks implements Surroundings {
   readonly #views: WeakMap<object, View> = new WeakMap();
   /** For each running transaction, the encodings that were guessing when it began to use them. */
   readonly #guessed: WeakMap<object, Set<ViewEncoding>> = new WeakMap();
+  readonly #writes: WeakMap<object, OptionalWrites> = new WeakMap();
 
   constructor(volume: HandleVolume) {
     this.#volume = volume;
@@ -181,10 +186,41 @@ export class VolumeChecks implements Surroundings {
       noteIncrements(part, view.encoding);
     }
     const checks = view?.checks ?? this.#own;
-    return checkCalls(part, OF_TRANSACTION, (call, options) => checks.given(call, options));
+    checkCalls(part, OF_TRANSACTION, (call, options) => checks.given(call, options));
+    const optionalWrite = (write: Promise<unknown>): Promise<unknown> =>
+      this.#writes.getOrInsertComputed(transaction, () => new OptionalWrites()).add(write);
+    for (const call of ["get", "getMany", "lifetime", "count"])
+      replace(
+        part,
+        call,
+        (read) =>
+          (...given) =>
+            optionalRead(Object(read(...given))),
+      );
+    for (const call of ["increment", "deleteRange"])
+      replace(
+        part,
+        call,
+        (write) =>
+          (...given) =>
+            optionalWrite(Object(write(...given))),
+      );
+    return part;
   }
 
-  /** Calls the function of a transaction, and watches it. Its commit waits for the records of the encodings that it has used. */
+  /** A store of objects. @param open - Takes the options other than `independent`, and checks them. */
+  async store<Options extends object>(
+    options: (Options & IndependenceOptions) | undefined,
+    open: (options: Options | undefined) => Promise<ObjectStore>,
+  ): Promise<ObjectStore> {
+    const { independent, ...others } = Object(options);
+    if (independent !== undefined) checkBoolean("options.independent", independent);
+    const checks = new CallChecks(this, { of: "store", independent });
+    const store = await open("independent" in Object(options) ? others : options);
+    return checkCalls(store, OF_STORE, (call) => checks.plain(call));
+  }
+
+  /** Calls the function of a transaction, and watches it. Its commit waits for its writes, and for the records of their encodings. */
   async run<A extends object, R>(
     body: (transaction: A) => R | Promise<R>,
     transaction: A,
@@ -258,6 +294,8 @@ export class VolumeChecks implements Surroundings {
   }
 
   async #confirmed<R>(result: R, transaction: object, options: unknown): Promise<R> {
+    const writes = this.#writes.get(transaction);
+    if (writes !== undefined) await writes.finish();
     for (const encoding of this.#guessed.get(transaction) ?? [])
       await encoding.beforeCommit(Object(options).signal);
     return result;
