@@ -1,5 +1,5 @@
 /*
- * Changes of jobs within the transaction of a user (Q32 in docs/internals/protocols/queues.md).
+ * Changes of jobs within the transaction of a user (Q33 in docs/internals/protocols/queues.md).
  *
  * All producers and workers write the state records, so a transaction that had read them would conflict with them all. Instead it forecasts
  * the result of each change, and encloses the change in its commit. The server makes it there, and checks the forecast.
@@ -7,7 +7,16 @@
 import { encodeJson } from "@holdfast/environment/internal";
 import type { ProcedureItems, TextReads } from "@holdfast/item-store/internal";
 import { type Change, Changes, chosenIdOf, lacksIndex } from "./changes.ts";
-import { dataKey, HEAD_KEY, INDEX_KEY, LATER_KEY, parsed, TAIL_KEY, TICKS_KEY } from "./records.ts";
+import {
+  dataKey,
+  HEAD_KEY,
+  INDEX_KEY,
+  LATER_KEY,
+  parsed,
+  rosterKey,
+  TAIL_KEY,
+  TICKS_KEY,
+} from "./records.ts";
 
 /** A change, and whether the transaction was told that it has an effect. */
 type Enclosed = readonly [change: Change, isMade: boolean];
@@ -64,11 +73,16 @@ export class EnclosedChanges {
     const texts: (string | undefined)[] = [];
     for (const key of keys) {
       if (this.#written.has(key)) texts.push(this.#written.get(key));
-      else if (!STATE_KEYS.includes(key)) texts.push((await (key === INDEX_KEY ? peek : read)([key]))[0]);
+      else if (!STATE_KEYS.includes(key)) texts.push((await (isShared(key) ? peek : read)([key]))[0]);
       else texts.push((this.#states ??= await peek(STATE_KEYS))[STATE_KEYS.indexOf(key)]);
     }
     return texts;
   }
+}
+
+/** True for the items that belong to no id. A cancel reads the rosters, which each step of a worker writes. */
+function isShared(key: string): boolean {
+  return key === INDEX_KEY || key.startsWith(rosterKey(""));
 }
 
 /** Makes the changes that transactions have enclosed in one commit. False if one has another result than its forecast. */

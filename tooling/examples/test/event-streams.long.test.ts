@@ -106,19 +106,24 @@ test.each(PROGRAMS)(
   },
 );
 
-test.each(PROGRAMS)("%s stops although a client never finishes its request", async (program) => {
-  const { child, port, url } = await (await project(program)).start();
-  const socket = connect(port, "127.0.0.1");
-  socket.write("GET / HTTP/1.1\r\n");
-  await once(socket, "connect");
-  const cut = Promise.allSettled([once(socket.resume(), "close")]);
-  const stream = await listen(url);
+test.each(PROGRAMS)(
+  "%s stops although a client never finishes its request, and the signal arrives twice",
+  async (program) => {
+    const { child, port, url } = await (await project(program)).start();
+    const socket = connect(port, "127.0.0.1");
+    socket.write("GET / HTTP/1.1\r\n");
+    await once(socket, "connect");
+    const cut = Promise.allSettled([once(socket.resume(), "close")]);
+    const stream = await listen(url);
 
-  child.signal("SIGINT");
+    child.signal("SIGINT");
 
-  await Promise.all([rest(stream), cut]);
-  expect(await child.ended).toBe(0);
-});
+    await rest(stream);
+    child.signal("SIGINT");
+    await cut;
+    expect(await child.ended).toBe(0);
+  },
+);
 
 test("a browser that has missed nothing resumes after a reload, however much was written to other keys", async () => {
   const { db, start } = await project("news.mjs");

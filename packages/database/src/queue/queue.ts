@@ -459,7 +459,7 @@ export class Queue<Data = unknown, Result = unknown> {
       },
       cancel: (id) => {
         checkJobId("id", id);
-        return changeWithin(within, { cancel: id });
+        return optionalToAwait(changeWithin(within, { cancel: id }));
       },
     };
   }

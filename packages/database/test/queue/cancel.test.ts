@@ -168,6 +168,42 @@ describe("a running job", () => {
     ]);
   });
 
+  test("is replaced in a transaction whose function runs once, although its worker ends other jobs meanwhile", async () => {
+    const { db, mail } = await queueIn();
+    const other = await db.queue("mail", { independent: true, ...KEPT });
+    const { jobs, worker } = obedient(mail, { concurrency: 2 });
+    await mail.add(1, { id: "a" });
+    await until(() => jobs.length === 1);
+    let runsCount = 0;
+
+    await db.transaction(async (transaction) => {
+      runsCount += 1;
+      await transaction.in(mail).cancel("a");
+      void transaction.in(mail).add("quick", { id: "a" });
+      await other.waitUntilFinished((await other.add("quick")).id);
+    });
+
+    expect([runsCount, await drained(mail)]).toMatchObject([1, { done: 2 }]);
+    await worker.close();
+    expect(jobs.map(({ signal }) => signal.aborted)).toEqual([true, false, false]);
+  });
+
+  test("stays active if a transaction throws before its cancel has resolved", async () => {
+    const { db, mail } = await queueIn();
+    const { jobs, worker } = obedient(mail);
+    await mail.add(1, { id: "a" });
+    await until(() => jobs.length === 1);
+
+    const failing = db.transaction((transaction) => {
+      void transaction.in(mail).cancel("a");
+      throw new Error("declined");
+    });
+
+    await expect(failing).rejects.toThrow("declined");
+    expect((await mail.get("a"))?.state).toBe("active");
+    await worker.close({ signal: AbortSignal.abort() });
+  });
+
   test("of a schedule does not end the schedule, and no longer holds its ticks back", async () => {
     const { mail } = await queueIn();
     const { jobs, worker } = obedient(mail);
