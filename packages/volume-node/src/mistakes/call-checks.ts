@@ -5,6 +5,7 @@
 import { type Mistake, mistakeInLifetime, mistakeInRange, refusalOf } from "@holdfast/item-store/internal";
 import { type HandleOf, refusalIn } from "./bypasses.ts";
 import { refusalInMigration } from "./migration-calls.ts";
+import { running } from "./running-functions.ts";
 import type { WatchedBodies } from "./watched-bodies.ts";
 
 /** Whether a handle may be used from within transactions that it takes no part in. */
@@ -46,6 +47,8 @@ export class CallChecks {
 
   /** Checks a call that is not made through a transaction. */
   plain(call: string, options?: unknown): void {
+    // A cached read is so short that each look at the tracer counts.
+    if (running.getStore() === undefined) return this.#checkArguments(call, options);
     const run = this.bodies.calling;
     if (run !== undefined) {
       const { of, independent } = this.#handle;
@@ -65,6 +68,10 @@ export class CallChecks {
   given(call: string, options?: unknown): void {
     const refusal = refusalInMigration(call, this.bodies, this.#handle.name);
     if (refusal !== undefined) throw refusal;
+    this.#checkArguments(call, options);
+  }
+
+  #checkArguments(call: string, options: unknown): void {
     if (Array.isArray(options)) for (const change of options) this.#refuse(call, this.#inLifetime(change));
     else if (typeof options === "object" && options !== null)
       this.#refuse(
