@@ -14,11 +14,7 @@ import {
 } from "../src/internal.ts";
 import { fromText, key, type Member, openMember, Server, text } from "./world.ts";
 
-/** Counts the requests in the item "n". */
-async function enclosedProcedure(items: ProcedureItems, requests: readonly string[]): Promise<boolean> {
-  items.put("n", String(Number((await items.getMany(["n"]))[0] ?? 0) + requests.length));
-  return true;
-}
+const COUNTER = new DatasetKeys(1n).key("n");
 
 /** Two members. `host` executes what `guest` ships. */
 export class ServedRig {
@@ -37,6 +33,8 @@ export class ServedRig {
   };
   hostTerm = 1n;
   confirmCount = 0;
+  /** Called when enclosed requests have read their counter. */
+  onEnclosed: (() => Promise<void>) | undefined;
   /** What the host sees of a request. */
   receive: (request: OperateRequest) => OperateRequest = (request) => request;
 
@@ -52,6 +50,15 @@ export class ServedRig {
         served: [],
         parts: [],
       }),
+    };
+    const enclosedProcedure = async (
+      items: ProcedureItems,
+      requests: readonly string[],
+    ): Promise<boolean> => {
+      const [count = 0] = await items.getMany(["n"]);
+      await this.onEnclosed?.();
+      items.put("n", String(Number(count) + requests.length));
+      return true;
     };
     this.host = openMember(this.server, 1n, {
       ...limits,
@@ -119,16 +126,31 @@ export async function readBehindShippedWrite(): Promise<string | undefined> {
   return fromText(await read);
 }
 
-/** The write of a transaction and that of its enclosed request, after a server that does not know such requests. */
-export async function enclosedAtEarlierServer(): Promise<string> {
-  const rig = new ServedRig();
-  const { store } = rig.guest;
-  const counter = new DatasetKeys(1n).key("n");
-  rig.receive = (request) => ({ ...request, enclosed: undefined });
+/** Commits a put with a request that raises a counter. Resolves with the value, the counter and the runs of the body. */
+async function commitEnclosing({ guest: { store } }: ServedRig): Promise<string> {
+  let runsCount = 0;
   const run = async ({ inner }: TransactionAttempt): Promise<void> => {
+    runsCount += 1;
     inner.put(key("k"), text("order"));
-    inner.enclose?.({ key: counter, value: text("add") });
+    inner.enclose?.({ key: COUNTER, value: text("add") });
   };
   await runAttempts(store, run, undefined);
-  return `${fromText(await store.get(key("k")))} ${fromText(await store.get(counter))}`;
+  return `${fromText(await store.get(key("k")))} ${fromText(await store.get(COUNTER))} ${runsCount}`;
+}
+
+/** The outcome of that commit at a server that does not know enclosed requests. */
+export function enclosedAtEarlierServer(): Promise<string> {
+  const rig = new ServedRig();
+  rig.receive = (request) => ({ ...request, enclosed: undefined });
+  return commitEnclosing(rig);
+}
+
+/** The outcome of that commit if the counter is written after the request has read it. */
+export function enclosedOvertaken(): Promise<string> {
+  const rig = new ServedRig();
+  rig.onEnclosed = () => {
+    rig.onEnclosed = undefined;
+    return rig.host.store.transact([{ key: COUNTER, value: text("10") }]);
+  };
+  return commitEnclosing(rig);
 }

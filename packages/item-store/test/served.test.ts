@@ -27,7 +27,13 @@ const RULES = [
     "a server that skips enclosed requests does not commit a transaction without them (D51)",
     "enclosed-not-skipped",
     "enclosedAtEarlierServer",
-    "order 1",
+    "order 1 1",
+  ],
+  [
+    "an enclosed request whose reads have changed runs again, and its transaction's body does not (D51)",
+    "enclosed-validated",
+    "enclosedOvertaken",
+    "order 11 1",
   ],
 ] as const;
 

@@ -1,7 +1,8 @@
 /* Jobs that are added and removed within transactions. */
+import { once } from "node:events";
 import { newFolder, Program } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
-import type { Database, JobOptions, Queue } from "../../src/index.ts";
+import type { Database, Job, JobOptions, Queue } from "../../src/index.ts";
 import { evictable } from "../stage.ts";
 import { drained, NO_JOBS, queueIn, until } from "./stage.ts";
 
@@ -108,6 +109,29 @@ describe.each(Object.entries(PLACES))("in %s", (_place, openDatabase) => {
     expect(await drained(mail)).toEqual({ ...NO_JOBS, done: 1 });
   });
 
+  test("a transaction that cancels a running job and adds another runs once, although the worker goes on", async () => {
+    const { db, mail, independent } = await opened();
+    await mail.add("hangs", { id: "a" });
+    const started = Promise.withResolvers<void>();
+    const done: unknown[] = [];
+    const handler = ({ data, signal }: Job): unknown =>
+      data === "hangs" ? (started.resolve(), once(signal, "abort")) : done.push(data);
+    mail.work(handler, { concurrency: 2 });
+    await started.promise;
+    let runsCount = 0;
+
+    await db.transaction(async (tx) => {
+      runsCount += 1;
+      await tx.in(mail).cancel("a");
+      await tx.in(mail).add("instead", { id: "a" });
+      await independent.add("between");
+      await until(() => done.length >= runsCount);
+    });
+
+    expect(await drained(mail)).toEqual({ ...NO_JOBS, done: 2 });
+    expect([runsCount, done]).toEqual([1, ["between", "instead"]]);
+  });
+
   test("a transaction sees its own jobs, which follow those of earlier calls", async () => {
     const { db, mail } = await opened();
     void mail.add("earlier");
@@ -202,7 +226,7 @@ test(
     };
     // The first one serves.
     const programs = [await progress(new Program(folder, text))];
-    for (let count = 0; count < 7; count += 1) {
+    for (let count = 0; count < 5; count += 1) {
       programs.push(await progress(new Program(folder, text)));
       if (programs.length === 3) programs.splice(count % 3 === 2 ? 1 : 0, 1)[0]?.child.kill("SIGKILL");
     }

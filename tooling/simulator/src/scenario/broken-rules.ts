@@ -104,7 +104,6 @@ export const BREAKABLE_RULES: readonly BreakableRule[] = [
   { name: "floor-expires-positions", aim: ["--watchers", "--faults", "wall-jump"] },
   { name: "procedure-has-slot", aim: ["--queue", "--faults", "crash-server"] },
   { name: "enclosed-in-commit", aim: ["--queue", "--faults", "crash-server"] },
-  { name: "enclosed-validated", aim: ["--queue", "--faults", "crash-server"] },
   { name: "procedure-validated", aim: ["--queue", "--faults", "crash-server"] },
   { name: "writes-wake", aim: ["--queue", "--faults", "reset-streams"] },
   { name: "queue-concurrency", aim: ["--queue", "--faults", "reset-streams"] },
