@@ -20,7 +20,7 @@ import {
 } from "../ports/outcome-slots.ts";
 import { ReadViewTaker } from "../scans/read-view-taker.ts";
 import { LaneRounds } from "./lane-rounds.ts";
-import type { Operation, RangeRead } from "../types/operation.ts";
+import type { NamedItem, Operation, RangeRead } from "../types/operation.ts";
 import { AliveTally } from "../lifetimes/seen-alive.ts";
 import type { SeenAlive } from "../types/lifetimes.ts";
 import { type CachedRange, LOCK_PREFIX_BYTES } from "../keys/lock-ranges.ts";
@@ -46,7 +46,7 @@ import {
 } from "../ports/served-messages.ts";
 import { RoundPace } from "./round-pace.ts";
 import type { KeyPlace } from "./key-queues.ts";
-import { type LockedWrite, type NamedItem, Rounds, type Verdict } from "./rounds.ts";
+import { type LockedWrite, Rounds, type Verdict } from "./rounds.ts";
 import { LogRows } from "./log-rows.ts";
 import type { OperationExecutor, OperationCaller } from "../ports/executor-port.ts";
 import type { ExecutorSources } from "./executor-sources.ts";

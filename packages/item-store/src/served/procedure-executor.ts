@@ -7,10 +7,10 @@
 import { utf8 } from "@holdfast/environment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { type OutcomeSlot, slotItem } from "../ports/outcome-slots.ts";
-import type { Operation } from "../types/operation.ts";
+import type { NamedItem, Operation } from "../types/operation.ts";
 import { rest } from "../keys/key-ranges.ts";
 import { firstPage, type Scan } from "../scans/scan.ts";
-import { type EnclosedItems, runEnclosed } from "./enclosed-run.ts";
+import { type EnclosedItems, runEnclosed } from "../transactions/enclosed-run.ts";
 import type { ExecutorSources } from "./executor-sources.ts";
 import type { OperationCaller } from "../ports/executor-port.ts";
 import {
@@ -22,11 +22,11 @@ import {
 } from "../ports/served-messages.ts";
 import { NameQueues } from "../keys/name-queues.ts";
 import type { KeyPlace, KeyQueues } from "./key-queues.ts";
-import type { NamedItem, Verdict } from "./rounds.ts";
+import type { Verdict } from "./rounds.ts";
 import { DatasetKeys, datasetOf } from "../keys/user-key.ts";
 import { keyName } from "../keys/key-names.ts";
 import type { Procedure } from "../ports/procedure.ts";
-import { ProcedureRun, type RunSources } from "./procedure-run.ts";
+import { ProcedureRun, type RunSources } from "../transactions/procedure-run.ts";
 import type { Sleepers } from "./sleepers.ts";
 
 /** The maximum number of attempts at one request, before its caller must take the locks itself. */

@@ -13,7 +13,7 @@ import { CommitQueueFullError, StoreClosedError, ValueTooLongError } from "../er
 import type { HeldLocks } from "../ports/item-store-ports.ts";
 import { ReadViewTaker } from "../scans/read-view-taker.ts";
 import { GROUP_BYTES_MAX } from "../writing/group-commit.ts";
-import type { Operation, RangeRead } from "../types/operation.ts";
+import type { NamedItem, Operation, RangeRead } from "../types/operation.ts";
 import type { DeadlineCheck } from "../lifetimes/deadlines.ts";
 import type { SeenAlive } from "../types/lifetimes.ts";
 import { isSameValue } from "../reading/one-moment.ts";
@@ -25,11 +25,6 @@ import type { TransactionSources } from "../transactions/transaction.ts";
 import { findWritten, type Watcher } from "../transactions/conflicts.ts";
 import { SHIPPED_BYTES_MAX } from "../ports/served-messages.ts";
 import type { RoundPace } from "./round-pace.ts";
-
-/** An item with the name of its key. */
-export interface NamedItem extends Operation {
-  readonly name: string;
-}
 
 /** The outcome of a shipped write. */
 export type Verdict = "done" | "conflict" | "declined";

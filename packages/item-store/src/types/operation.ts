@@ -26,3 +26,8 @@ export const ITEM_VALUE_BYTES_MAX = 1_048_576;
 
 /** Bytes of keys in one batch of deletions: it fits the shortest journal, which cannot grow on a full volume. */
 export const BATCH_KEY_BYTES = 16_384;
+
+/** An item with the name of its key. */
+export interface NamedItem extends Operation {
+  readonly name: string;
+}

@@ -2,9 +2,8 @@
 import { utf8 } from "@holdfast/environment/internal";
 import { DatasetKeys, datasetOf } from "../keys/user-key.ts";
 import type { EnclosedProcedure } from "../ports/procedure.ts";
-import type { Operation } from "../types/operation.ts";
+import type { NamedItem, Operation } from "../types/operation.ts";
 import { ProcedureRun, type RunSources } from "./procedure-run.ts";
-import type { NamedItem } from "./rounds.ts";
 
 /** What enclosed requests add to their transaction. */
 export interface EnclosedItems {

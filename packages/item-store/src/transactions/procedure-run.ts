@@ -1,15 +1,14 @@
 /*
- * One run of a procedure at the server. It reads the state after all admitted writes, and collects the reads to
+ * One run of a procedure. At the server it reads the state after all admitted writes. It collects the reads to
  * validate and the writes to commit.
  */
 import { copyBytes, utf8 } from "@holdfast/environment/internal";
 import { hasLifetime, readLifetime } from "@holdfast/segment/internal";
 import { compareBytes, type Key, type KeyRange, rangeHas } from "@holdfast/wire-format/internal";
-import type { Operation } from "../types/operation.ts";
+import type { NamedItem, Operation } from "../types/operation.ts";
 import type { Lifetimes } from "../lifetimes/lifetimes.ts";
 import { userValueOf } from "../lifetimes/stored-value.ts";
 import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
-import type { NamedItem } from "./rounds.ts";
 import { type DatasetKeys, userKeyBytes } from "../keys/user-key.ts";
 import { keyName } from "../keys/key-names.ts";
 import type { ProcedureItems, TextItem, TextRange } from "../ports/procedure.ts";
