@@ -370,68 +370,65 @@ function unhandledRejections(): readonly unknown[] {
   return errors;
 }
 
-describe.each(Object.entries(INTERFACES).filter(([name]) => !name.includes("collection")))(
-  "calls that a transaction of %s does not await",
-  (name, open) => {
-    const UNAWAITED: (readonly [string, ...unknown[]])[] = [
-      ["increment", "sold"],
-      ["deleteRange", { prefix: "log/" }],
-      ["update", KEYS[0], () => ({})],
-      ["get", "a"],
-      ["getMany", ["a"]],
-      ["has", "a"],
-      ["lifetime", "a"],
-      ["count"],
-      ["page", { limit: 1 }],
-      ["transaction", async (inner: Calls) => await inner["increment"]?.("sold")],
-    ];
+describe.each(Object.entries(INTERFACES))("calls that a transaction of %s does not await", (name, open) => {
+  const UNAWAITED: (readonly [string, ...unknown[]])[] = [
+    ["increment", "sold"],
+    ["deleteRange", { prefix: "log/" }],
+    ["update", KEYS[0], () => ({})],
+    ["get", "a"],
+    ["getMany", ["a"]],
+    ["has", "a"],
+    ["lifetime", "a"],
+    ["count"],
+    ["page", { limit: 1 }],
+    ["transaction", async (inner: Calls) => await inner["increment"]?.("sold")],
+  ];
 
-    test("do not end the process when its function throws", async () => {
-      const { transactions, state } = await open();
-      const [before, unhandled] = [await state(), unhandledRejections()];
+  test("do not end the process when its function throws", async () => {
+    const { transactions, state } = await open();
+    const [before, unhandled] = [await state(), unhandledRejections()];
 
-      for (const transact of transactions)
-        for (const [call, ...given] of UNAWAITED) {
-          const outcome = transact((tx) => {
-            // The second call waits for the first, and the third is wrong.
-            for (const own of [given, given, [Symbol("wrong")]]) tx[call]?.(...own);
-            throw new Error("sold out");
-          });
-          await expect(outcome).rejects.toThrow("sold out");
-        }
-
-      expect(await state()).toEqual(before);
-      await nextTurn();
-      expect(unhandled).toEqual([]);
-    });
-
-    if (name.includes("collection")) return;
-
-    test("do not fail in silence, but a function may catch the error of an increment", async () => {
-      const { transactions, state, items, value } = await open();
-      await items["put"]?.("name", "ada");
-      const [before, unhandled] = [await state(), unhandledRejections()];
-
-      for (const transact of transactions)
-        for (const rest of [() => {}, (tx: Calls) => tx["count"]?.(), () => nextTurn()]) {
-          const outcome = transact(async (tx) => {
-            tx["put"]?.("sold", value);
-            tx["increment"]?.("name");
-            await rest(tx);
-          });
-          await expect(outcome).rejects.toThrow("not a whole number");
-        }
-      expect([await state(), unhandled]).toEqual([before, []]);
-
-      for (const transact of transactions)
-        await transact(async (tx) => {
-          await expect(tx["increment"]?.("name")).rejects.toThrow("not a whole number");
-          tx["put"]?.("sold", value);
+    for (const transact of transactions)
+      for (const [call, ...given] of UNAWAITED) {
+        const outcome = transact((tx) => {
+          // The second call waits for the first, and the third is wrong.
+          for (const own of [given, given, [Symbol("wrong")]]) tx[call]?.(...own);
+          throw new Error("sold out");
         });
-      expect(await items["get"]?.("sold")).toBeDefined();
-    });
-  },
-);
+        await expect(outcome).rejects.toThrow("sold out");
+      }
+
+    expect(await state()).toEqual(before);
+    await nextTurn();
+    expect(unhandled).toEqual([]);
+  });
+
+  if (name.includes("collection")) return;
+
+  test("do not fail in silence, but a function may catch the error of an increment", async () => {
+    const { transactions, state, items, value } = await open();
+    await items["put"]?.("name", "ada");
+    const [before, unhandled] = [await state(), unhandledRejections()];
+
+    for (const transact of transactions)
+      for (const rest of [() => {}, (tx: Calls) => tx["count"]?.(), () => nextTurn()]) {
+        const outcome = transact(async (tx) => {
+          tx["put"]?.("sold", value);
+          tx["increment"]?.("name");
+          await rest(tx);
+        });
+        await expect(outcome).rejects.toThrow("not a whole number");
+      }
+    expect([await state(), unhandled]).toEqual([before, []]);
+
+    for (const transact of transactions)
+      await transact(async (tx) => {
+        await expect(tx["increment"]?.("name")).rejects.toThrow("not a whole number");
+        tx["put"]?.("sold", value);
+      });
+    expect(await items["get"]?.("sold")).toBeDefined();
+  });
+});
 
 test("a job that a transaction adds or removes without await does not end the process when its function throws", async () => {
   const db = await openHere(":memory:");

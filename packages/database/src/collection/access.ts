@@ -26,6 +26,7 @@ import {
   transactIn,
   type TransactionPort,
 } from "@holdfast/item-store/internal";
+import { optionalRead } from "@holdfast/volume-node/light";
 import { optionalToAwait } from "../calls/call-errors.ts";
 import { withinCall } from "../calls/within-call.ts";
 import { Items } from "../items/items.ts";
@@ -159,7 +160,7 @@ export function joinedAccess(
       atEnd: (check) => later.addEnding(() => serialized(check)),
     },
     call(name, options, work) {
-      if (!WRITES.has(name)) return checked(name, options, work);
+      if (!WRITES.has(name)) return optionalRead(checked(name, options, work));
       return later.begin(() => optionalToAwait(checked(name, options, work)));
     },
     confine: (work) => checks.bodies.confine(work),
