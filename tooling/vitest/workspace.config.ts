@@ -70,6 +70,9 @@ const WHILE_WAITING = {
 // Node.js parses these certificates whenever it starts, which can double the time of a start. Tests make their own certificates.
 delete process.env["NODE_EXTRA_CA_CERTS"];
 
+// Without credentials, the SDK of S3 would ask the metadata address of a cloud.
+process.env["AWS_EC2_METADATA_DISABLED"] = "true";
+
 // The origins of tests are on loopback, where a developer's proxy cannot reach them.
 for (const name of ["http_proxy", "HTTP_PROXY", "https_proxy", "HTTPS_PROXY"]) delete process.env[name];
 

@@ -53,7 +53,9 @@ export class AdapterWatch<T> {
       } catch (error) {
         this.#begun.resolve();
         if (signal.aborted || hasCode(error, "ERR_HOLDFAST_CLOSED")) return;
-        process.emitWarning(isError(error) ? error : String(error));
+        // A database that has ended says so itself, and may go on later.
+        if (!hasCode(error, "ERR_HOLDFAST_SUPERSEDED"))
+          process.emitWarning(isError(error) ? error : String(error));
         // A watch that has fallen behind restarts at once, because a pause would make it miss even more.
         if (!hasCode(error, "ERR_HOLDFAST_WATCH_EXPIRED"))
           await Promise.allSettled([sleep(nodeClock, PAUSE_MS, signal)]);

@@ -5,30 +5,29 @@ import {
   defer,
   encodeJson,
   hasCode,
+  hexId,
   HoldfastError,
   type Logger,
   signalWithin,
   SILENT_LOGGER,
   withAnySignal,
-  withoutSecrets,
 } from "@holdfast/environment/internal";
-import { resolve, sep } from "node:path";
-import { devicePath } from "@holdfast/block-device/internal";
 import { BackupError, type BackupParts, type Member } from "@holdfast/member/internal";
 import { nodeClock, unlessCode } from "@holdfast/platform-node/internal";
 import { flushBackup, type VolumePort } from "@holdfast/volume-node/internal";
-import { locationOf } from "@holdfast/volume-node/light";
-import { BACKUP_CLOSE_MS, type BackupOffer, type BackupStop } from "@holdfast/volume/internal";
+import { backupLocationOf, backupPlaceOf, isSharedDisk } from "@holdfast/volume-node/light";
+import { BACKUP_CLOSE_MS, type BackupOffer } from "@holdfast/volume/internal";
 import type { Bucket } from "./buckets/bucket.ts";
 import { parseClaim } from "./format/claim-names.ts";
 import { type BucketAccess, putText } from "./format/piece-file.ts";
 import { targetOf } from "./format/target.ts";
 import { stepsSince } from "./history/changes.ts";
-import { listClaims, OwnerAnswersError } from "./history/claims.ts";
-import { release, TIMES } from "./history/questions.ts";
+import { AddressTakenError, listClaims } from "./history/claims.ts";
+import { TIMES } from "./history/questions.ts";
 import { parseState, type SenderState, updateState } from "./history/sender-state.ts";
 import { surveyAddress } from "./history/survey.ts";
 import { isEndOf, takeOver } from "./history/take-over.ts";
+import { release } from "./history/talk.ts";
 import { BehindError } from "./sending/conflicts.ts";
 import { Keeper } from "./sending/keeper.ts";
 import { Ownership } from "./sending/ownership.ts";
@@ -48,8 +47,8 @@ export interface BackupSettings extends Pick<BucketAccess, "onBytes"> {
   readonly claim?: string | undefined;
   /** True if a volume that is refused may be restored again, provided that the backup has all its writes. */
   readonly handOver?: boolean | undefined;
-  /** Called when the database has stopped taking writes. */
-  readonly onStop?: (() => void) | undefined;
+  /** Absent for a command. The option of a program turns the backup on, and then each other program sends it as an *heir*. */
+  readonly role?: "option" | "heir" | undefined;
   readonly log: Logger;
 }
 
@@ -82,7 +81,7 @@ export class ContinuousBackup {
   readonly #ownership: Ownership;
   /** True once the check of a new address has written to the bucket. */
   #hasWritten = false;
-  #stop: BackupStop | undefined;
+  #disk: string | undefined;
   #active:
     | {
         readonly volume: VolumePort;
@@ -96,12 +95,15 @@ export class ContinuousBackup {
   constructor(bucket: Bucket, settings: BackupSettings) {
     this.bucket = bucket;
     this.#settings = settings;
-    this.#ownership = new Ownership(settings.url, settings.claim);
+    this.#ownership = new Ownership(settings.url, settings.claim, settings.role === "heir");
     this.#offer = {
       ...targetOf(bucket),
       everyMs: Math.ceil(settings.everyMs ?? EVERY_MS),
       // Neither messages nor JSON can hold Infinity.
       keepMs: settings.keepMs && Math.min(Math.ceil(settings.keepMs), Number.MAX_SAFE_INTEGER),
+      place: backupPlaceOf(settings.url),
+      wholeAddress: settings.role === "option" ? bucket.address : undefined,
+      isHeir: settings.role === "heir" || undefined,
     };
   }
 
@@ -145,10 +147,12 @@ export class ContinuousBackup {
     signal: AbortSignal | undefined,
     isNew: boolean = false,
   ): Promise<Outdated | undefined> {
+    if (await isSharedDisk(this.#settings.url)) this.#disk = hexId(volume.member.fsid);
     await this.checkAddress(volume, signal);
     const outdated = await inTurn(volume, signal, async (): Promise<Outdated | undefined> => {
       const isFirst = (await volume.member.status({ signal })).backup?.hasSender !== true;
-      const refusal = isFirst ? await this.#admit(volume, signal) : undefined;
+      const isCopy = (await stateOf(volume, signal)).copy === "declared";
+      const refusal = isFirst || isCopy ? await this.#admit(volume, signal) : undefined;
       if (refusal === undefined) {
         await this.start(volume);
         return undefined;
@@ -160,16 +164,16 @@ export class ContinuousBackup {
       };
     });
     if (outdated !== undefined) return outdated;
-    const { copy } = await stateOf(volume, signal);
-    // A copy warns at once that it is not backed up.
-    if ((isNew && this.#hasWritten) || copy === "declared")
+    if (isNew && this.#hasWritten)
       await Promise.allSettled([flushBackup(volume, "all", signalWithin(CHECK_TIMEOUT_MS, signal))]);
     return undefined;
   }
 
   /** Resolves with the refusal, if there is one. A database that cannot reach the address goes on as it was. */
   async #admit(volume: VolumePort, signal: AbortSignal | undefined): Promise<BackupError | undefined> {
-    const [{ continuous }, state] = [await volume.joined().backupParts(), await stateOf(volume, signal)];
+    const { continuous } = await volume.joined().backupParts();
+    const [{ record, home }, { role, handOver, log }] = [await continuous.stored(signal), this.#settings];
+    const state = parseState(record?.state);
     const look = this.#access(signalWithin(CHECK_TIMEOUT_MS, signal));
     const store = (next: SenderState): Promise<unknown> =>
       unlessCode(
@@ -183,17 +187,25 @@ export class ContinuousBackup {
           cause,
         });
       });
-      const access = { ...this.#access(signal), log: this.#settings.log };
-      await store(await this.#ownership.admit(access, state, { isLazy: this.#offer.everyMs === 0 }));
+      const admission = {
+        isLazy: this.#offer.everyMs === 0,
+        isAtHome: home?.places.includes(backupPlaceOf(this.#settings.url)) === true,
+        keepsToBinding: role !== undefined && handOver !== true,
+      };
+      await store(await this.#ownership.admit({ ...this.#access(signal), log }, state, admission));
       return undefined;
     } catch (error) {
-      if (error instanceof OwnerAnswersError || error instanceof BehindError) {
-        await store({ ...state, supersededMs: state.supersededMs ?? Math.floor(nodeClock.wallMs()) });
-        return new BackupError(error.code, error.message);
+      if (error instanceof AddressTakenError || error instanceof BehindError) {
+        const supersededMs = state.supersededMs ?? Math.floor(nodeClock.wallMs());
+        // An heir has asked for no backup, so its database ends as one that has lost the address does.
+        await store({ ...state, supersededMs, stop: state.stop ?? (role === "heir" ? "lost" : undefined) });
+        return role === "heir" ? undefined : new BackupError(error.code, error.message);
       }
-      // A database that was refused before, and is not stopped, would confirm writes that no restore gives.
+      // A copy, or a database that was refused before and is not stopped, would confirm writes that no restore gives.
       const wasRefused =
-        state.supersededMs !== undefined && state.stop === undefined && state.copy !== "declared";
+        state.copy === "declared"
+          ? role !== undefined
+          : state.supersededMs !== undefined && state.stop === undefined;
       if (!(error instanceof BackupError) || error.code === "ERR_HOLDFAST_BACKUP_CONFLICT" || wasRefused)
         throw error;
       return undefined;
@@ -243,7 +255,8 @@ export class ContinuousBackup {
    */
   async takeOver(volume: VolumePort, signal: AbortSignal, isOfRestore: boolean = false): Promise<void> {
     const { continuous } = await volume.joined().backupParts();
-    const { target, state: former } = (await continuous.record(signal)) ?? {};
+    const { record, home } = await continuous.stored(signal);
+    const { target, state: former } = record ?? {};
     // A take-over resets the volume's backup state. It is refused while a process sends this database to another
     // address, because that process would lose its history there.
     if (
@@ -258,7 +271,7 @@ export class ContinuousBackup {
     await this.bucket.prepare();
     const state = await takeOver(this.#access(signal), parseState(former), isOfRestore);
     this.#ownership.held = state.claim;
-    await continuous.reset(encodeJson(state), signal);
+    await continuous.reset(encodeJson(state), signal, home);
   }
 
   /** Offers this membership as the sender. Idempotent. @param options.isKept - False for a single round that answers no question. */
@@ -273,11 +286,7 @@ export class ContinuousBackup {
     const common = { ownership, offer, access, log, flush: () => flushBackup(volume, "all", stop.signal) };
     const sender = new Sender({ ...common, parts, url });
     link.setSender(sender);
-    const onLook = (reason: BackupStop | undefined): void => {
-      if (reason !== undefined && this.#stop === undefined) this.#settings.onStop?.();
-      this.#stop = reason;
-    };
-    const keeper = isKept ? new Keeper({ ...common, link, onLook, lookMs: lookMsOf(offer) }) : undefined;
+    const keeper = isKept ? new Keeper({ ...common, link, lookMs: lookMsOf(offer) }) : undefined;
     this.#active = { volume, parts, sender, keeper, stop };
   }
 
@@ -294,7 +303,11 @@ export class ContinuousBackup {
    * Sends the writes of this member within the time limit. If the member leaves, it also lets a running merge end. A failure is only a
    * warning: the volume has the writes.
    */
-  async sendRest(member: "stays" | "leaves", signal: AbortSignal | undefined): Promise<void> {
+  async sendRest(
+    member: "stays" | "leaves",
+    signal: AbortSignal | undefined,
+    hasEnded: boolean = false,
+  ): Promise<void> {
     if (this.#active === undefined || this.#active.volume.hasEnded) return;
     const [{ volume, sender }, { closeTimeoutMs = BACKUP_CLOSE_MS, log }] = [this.#active, this.#settings];
     const [limit, patient] = [signalWithin(closeTimeoutMs, signal), new AbortController()];
@@ -305,10 +318,9 @@ export class ContinuousBackup {
         flushBackup(volume, "own", rest),
       );
     } catch (error) {
-      // No second warning is needed. This database is superseded: its writes are in the bucket, and the sender has
+      // No second warning is needed. This database is superseded: its writes are in the bucket, and a sender has
       // already warned that a restore leaves them out.
-      if (hasCode(error, "ERR_HOLDFAST_BACKUP_CONFLICT") && (sender.hasReportedConflict || this.#stop))
-        return;
+      if (hasCode(error, "ERR_HOLDFAST_BACKUP_CONFLICT") && (sender.hasReportedConflict || hasEnded)) return;
       const facts = limit.aborted ? { closeTimeoutMs } : { err: error };
       return log.warn(
         { event: "backup.rest-unsent", ...facts },
@@ -324,7 +336,7 @@ export class ContinuousBackup {
   }
 
   /**
-   * Stops sending. The last sender of a database releases the claim if all is sent, so that the next start need not ask.
+   * Stops sending. The last process of a database releases the claim if all is sent, so that the next start need not ask.
    * If that fails, that start only waits for an answer.
    */
   async leave(given: AbortSignal | undefined): Promise<void> {
@@ -358,12 +370,9 @@ export class ContinuousBackup {
   }
 
   #access(signal: AbortSignal = new AbortController().signal): BucketAccess & { readonly waitMs: number } {
-    const { url } = this.#settings;
-    const location =
-      locationOf(url) === url
-        ? withoutSecrets(devicePath(url) === url ? resolve(url) : url)
-        : resolve(locationOf(url)) + sep;
-    return { bucket: this.bucket, signal, location, waitMs: waitMsOf(this.#offer) };
+    const { url, role } = this.#settings;
+    const place = { location: backupLocationOf(url), isBound: role !== undefined, disk: this.#disk };
+    return { bucket: this.bucket, signal, ...place, waitMs: waitMsOf(this.#offer) };
   }
 }
 

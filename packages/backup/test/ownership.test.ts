@@ -13,7 +13,7 @@ import {
 } from "../src/format/claim-names.ts";
 import { markKey, type Moment, newHistory, newMoment, parseMoment, pieceKey } from "../src/format/names.ts";
 import { listClaims, putNote } from "../src/history/claims.ts";
-import { release } from "../src/history/questions.ts";
+import { release } from "../src/history/talk.ts";
 import { parseState } from "../src/history/sender-state.ts";
 import { openBucket, withMoment } from "../src/index.ts";
 import { chooseHistory } from "../src/restoring/choose-history.ts";

@@ -2,10 +2,11 @@ import { SILENT_LOGGER } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 import { expect, test, vi } from "vitest";
 import { putNote } from "../src/history/claims.ts";
-import { ask, Listener, listTalk, release, ring, TALKS } from "../src/history/questions.ts";
+import { ask, Listener } from "../src/history/questions.ts";
+import { release, Talk, TALKS } from "../src/history/talk.ts";
 import { emptyAddress, seize } from "./address.ts";
 
-const isHighest = async () => true;
+const HIGHEST = { isHighest: async () => true, mayHaveEnded: async () => false };
 
 /** An owner that has looked once, and whose claim states this wait. */
 async function listening(waitMs: number) {
@@ -24,11 +25,11 @@ test.each([
 ])("a question %s", async (_, pauseMs, calls) => {
   const { access, claim, answerTo, look } = await listening(3_600_000);
   await putNote(access, `${TALKS}${claim.owner}/stop-0123456789ab`);
-  await ring(access, claim.owner);
+  await new Talk(access, claim.owner).ring();
   using _clock = vi.spyOn(nodeClock, "wallMs").mockImplementation(() => Date.now() + pauseMs);
 
   await look();
-  await ring(access, claim.owner);
+  await new Talk(access, claim.owner).ring();
   await look();
 
   expect(answerTo.mock.calls).toEqual(calls);
@@ -40,7 +41,7 @@ test("a start that may wait for hours says so", async () => {
   const warn = vi.fn<(facts: object) => void>(() => stop.abort());
   const asker = { ...access, signal: stop.signal, log: { ...SILENT_LOGGER, warn } };
 
-  await Promise.allSettled([ask(asker, claim, { wish: "status", isHighest })]);
+  await Promise.allSettled([ask(asker, claim, { wish: "status", ...HIGHEST })]);
 
   expect(warn.mock.calls[0]?.[0]).toEqual({ event: "backup.waiting", waitMs: 3_600_000 });
 });
@@ -48,7 +49,7 @@ test("a start that may wait for hours says so", async () => {
 test("a deploy does not wait for silence if the owner has released a later claim", async () => {
   const { access, claim } = await listening(3_600_000);
   const next = seize(access, { wish: "stop" });
-  await expect.poll(async () => (await listTalk(access, claim.owner)).bell).toBe(1);
+  await expect.poll(() => new Talk(access, claim.owner).lastBell()).toBe(1);
 
   await release(access, await seize(access, { owner: claim.owner }));
 
@@ -59,9 +60,9 @@ test("a deploy that is cancelled withdraws its question, which then stops nobody
   const { access, claim, answerTo, look } = await listening(3_600_000);
   const stop = new AbortController();
   const asked = Promise.allSettled([
-    ask({ ...access, signal: stop.signal }, claim, { wish: "stop", isHighest }),
+    ask({ ...access, signal: stop.signal }, claim, { wish: "stop", ...HIGHEST }),
   ]);
-  await expect.poll(async () => (await listTalk(access, claim.owner)).bell).toBe(1);
+  await expect.poll(() => new Talk(access, claim.owner).lastBell()).toBe(1);
 
   stop.abort();
   expect(await asked).toMatchObject([{ status: "rejected" }]);
@@ -73,7 +74,7 @@ test("a deploy that is cancelled withdraws its question, which then stops nobody
 test("an asker waits as long as the claim of the owner states, and not as long as its own would", async () => {
   const { access, claim } = await listening(1);
 
-  const answer = await ask({ ...access, waitMs: 3_600_000 }, claim, { wish: "status", isHighest });
+  const answer = await ask({ ...access, waitMs: 3_600_000 }, claim, { wish: "status", ...HIGHEST });
 
-  expect([answer, (await listTalk(access, claim.owner)).names]).toEqual(["silent", ["bell-1"]]);
+  expect([answer, [...(await new Talk(access, claim.owner).names())]]).toEqual(["silent", ["bell-1"]]);
 });

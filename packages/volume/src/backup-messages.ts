@@ -27,8 +27,11 @@ import {
 } from "@holdfast/wire-format/internal";
 import {
   BACKUP_ADDRESS_LENGTH_MAX,
+  BACKUP_PLACE_LENGTH,
   BACKUP_STATE_BYTES_MAX,
   BACKUP_TARGET_LENGTH,
+  BACKUP_WHOLE_ADDRESS_BYTES_MAX,
+  BackupHome,
   BackupRecord,
 } from "./datasets/backup-table.ts";
 import { DatasetRecord } from "./datasets/dataset-records.ts";
@@ -63,6 +66,10 @@ export const BackupCommand = {
   withdraw: 274,
   /** It is refused while the volume takes no writes, and does nothing otherwise. */
   mayWrite: 275,
+  /** A member that runs a program asks for each later {@link BackupNotice}. The body is the last one that it has. */
+  follow: 276,
+  /** The server's {@link BackupNotice}. The member answers when it has obeyed it. */
+  notice: 277,
 } as const;
 
 /** Entries in one {@link ChangesPage}. A dataset with its properties may take 40 KiB. */
@@ -91,6 +98,12 @@ const address = optional(utf8Text(3 * BACKUP_ADDRESS_LENGTH_MAX));
 export interface BackupOffer extends Pick<BackupRecord, "target" | "everyMs"> {
   readonly address?: string | undefined;
   readonly keepMs?: number | undefined;
+  /** One of {@link BackupHome.places}. */
+  readonly place?: string | undefined;
+  /** Present if a program has asked for this address, and so turns the backup on for all programs. */
+  readonly wholeAddress?: string | undefined;
+  /** True for a program that sends because another one has turned the backup on. */
+  readonly isHeir?: boolean | undefined;
 }
 
 export const BackupOffer: MessageCodec<BackupOffer> = openMessage<BackupOffer>("BackupOffer", {
@@ -98,6 +111,24 @@ export const BackupOffer: MessageCodec<BackupOffer> = openMessage<BackupOffer>("
   target: string(BACKUP_TARGET_LENGTH),
   everyMs: uint53,
   keepMs: optional(uint53),
+  place: optional(string(BACKUP_PLACE_LENGTH)),
+  wholeAddress: optional(utf8Text(BACKUP_WHOLE_ADDRESS_BYTES_MAX)),
+  isHeir: optional(bool),
+});
+
+/** What a program must know of its database's backup. It is empty without a backup. */
+export interface BackupNotice {
+  /** A `BackupStop`. */
+  readonly stop?: string | undefined;
+  readonly home?: BackupHome | undefined;
+  /** True while a program sends, which proves that the volume is the database of `home`. */
+  readonly isAttended?: boolean | undefined;
+}
+
+export const BackupNotice: MessageCodec<BackupNotice> = openMessage<BackupNotice>("BackupNotice", {
+  stop: optional(string(16)),
+  home: optional(BackupHome),
+  isAttended: optional(bool),
 });
 
 /** Waits until earlier writes are sent. The answer is a {@link BackupOutcome}. */
@@ -150,10 +181,15 @@ export const BackupOutcome: MessageCodec<BackupOutcome> = openMessage<BackupOutc
 /** The backup's record, if there is one: the answer to the command `read`, and the body of `reset`. */
 export interface StoredBackup {
   readonly record: BackupRecord | undefined;
+  readonly home?: BackupHome | undefined;
+  /** True if no process has asked to send, although some may do so as heirs. */
+  readonly hasOnlyHeirs?: boolean | undefined;
 }
 
-export const StoredBackup: MessageCodec<StoredBackup> = openMessage("StoredBackup", {
+export const StoredBackup: MessageCodec<StoredBackup> = openMessage<StoredBackup>("StoredBackup", {
   record: optional(BackupRecord),
+  home: optional(BackupHome),
+  hasOnlyHeirs: optional(bool),
 });
 
 /** A sender looks for questions at this interval. */
@@ -164,7 +200,7 @@ export interface LookRequest {
 export const LookRequest: MessageCodec<LookRequest> = openMessage("LookRequest", { everyMs: uint53 });
 
 /** The answer to {@link LookRequest}. */
-export interface LookReply extends StoredBackup {
+export interface LookReply extends Pick<StoredBackup, "record"> {
   readonly isTurn: boolean;
   /** True if the same member has had the last turn. */
   readonly isAgain: boolean;
@@ -187,7 +223,7 @@ export const ReplaceStateRequest: MessageCodec<ReplaceStateRequest> = openMessag
   after: utf8Text(BACKUP_STATE_BYTES_MAX),
 });
 
-/** The answer to `replace`, and to `withdraw`, where it tells whether the sender was the last. */
+/** The answer to `replace`, and to `withdraw`, where it tells whether the address may be released. */
 export interface BackupVerdict {
   readonly isSo: boolean;
 }
@@ -195,7 +231,7 @@ export interface BackupVerdict {
 export const BackupVerdict: MessageCodec<BackupVerdict> = openMessage("BackupVerdict", { isSo: bool });
 
 /** Tells a sender to send one moment. Its requests repeat the random number `order`, so a replaced sender is refused. */
-export interface SendOrder extends StoredBackup {
+export interface SendOrder extends Pick<StoredBackup, "record"> {
   readonly order: bigint;
   /** The longest time for which any member wants the backup to keep its restore points. */
   readonly keepMs: number | undefined;

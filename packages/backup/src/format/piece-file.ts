@@ -36,6 +36,10 @@ export interface BucketAccess {
    * The path or URL of the database that writes to the bucket, in the form that `holdfast restore` takes as its target.
    */
   readonly location?: string | undefined;
+  /** True for a program. Its claims bind the address to its location. */
+  readonly isBound?: boolean | undefined;
+  /** The identity of a shared disk, whose location may differ between its hosts. */
+  readonly disk?: string | undefined;
   /** How long a claimant must wait for an answer of the database, which its claims state. */
   readonly waitMs?: number | undefined;
   /** Where a start reports a long wait. */

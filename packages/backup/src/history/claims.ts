@@ -7,13 +7,14 @@
  */
 import { randomInt } from "node:crypto";
 import { hostname } from "node:os";
-import { signalWithin, sleep } from "@holdfast/environment/internal";
+import { signalWithin, sleep, suggestedCommand } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
 import { nodeClock } from "@holdfast/platform-node";
 import { type AddressClaim, CLAIM_MAX, CLAIMS, endKey, newClaim, parseClaim } from "../format/claim-names.ts";
 import { type BucketAccess, putText } from "../format/piece-file.ts";
 import { describe, readClaim } from "./origins.ts";
-import { ask, release, ring, TALKS, TIMES, type Wish, WITHDRAWAL_MS } from "./questions.ts";
+import { ask, TIMES, type Wish, WITHDRAWAL_MS } from "./questions.ts";
+import { release, releaseKey, Talk, TALKS } from "./talk.ts";
 
 /** The number of newest claims to a backup's address that a listing reads, and that pruning keeps. */
 const RECENT_COUNT = 64;
@@ -51,19 +52,20 @@ export interface Asking {
 export interface Claimant extends Asking {
   readonly owner: string;
   readonly above: number;
+  /** Present for a newcomer, which is refused if the address is bound to another location: the command for a database that has moved. */
+  readonly ifMoved?: readonly string[] | undefined;
 }
 
-/** Another database has answered that it uses the address. */
-export class OwnerAnswersError extends BackupError {
-  static override readonly name: string = "OwnerAnswersError";
+/** The address belongs to another database. */
+export class AddressTakenError extends BackupError {
+  static override readonly name: string = "AddressTakenError";
 
-  constructor(address: string, owner: string) {
-    super(
-      "ERR_HOLDFAST_BACKUP_CONFLICT",
-      `another database ${owner} is running, and owns ${address}. For a copy, as on a laptop, pass backup: { address, restoreOnly: true }. To replace that database, stop it first, or pass backup: { address, handOver: true } in the start command of the service`,
-    );
+  constructor(message: string) {
+    super("ERR_HOLDFAST_BACKUP_CONFLICT", message);
   }
 }
+
+const FOR_A_COPY = "For a copy, as on a laptop, pass backup: { address, restoreOnly: true }";
 
 /** Repeats an attempt to claim until it has a result. */
 export async function untilClaimed<R>(
@@ -81,7 +83,7 @@ export async function untilClaimed<R>(
   );
 }
 
-/** Claims the address, once its owner has released it or has been silent. @throws {@link OwnerAnswersError} */
+/** Claims the address, once its owner has released it or has been silent. @throws {@link AddressTakenError} */
 export function takeClaim(access: BucketAccess, claimant: Claimant): Promise<AddressClaim> {
   return untilClaimed(access, async () => await claimAbove(access, await listClaims(access), claimant));
 }
@@ -93,20 +95,45 @@ export async function claimAbove(
   claimant: Claimant,
 ): Promise<AddressClaim | undefined> {
   const silent = await awaitVacancy(access, known, claimant);
-  const claim = silent === "changed" ? undefined : await tryClaim(access, known, claimant);
-  // A database that was only paused, or was not asked, learns by the bell that it has lost the address.
-  if (claim !== undefined && silent !== "changed")
-    for (const former of silent)
-      if (former.owner !== claim.owner || claimant.needsAnswer?.(former) === true)
-        await ring(access, former.owner);
+  if (silent === "changed") return undefined;
+  if (claimant.ifMoved !== undefined) await checkBinding(access, known[0], claimant.ifMoved);
+  const claim = await tryClaim(access, known, claimant);
+  if (claim === undefined) return undefined;
+  for (const former of silent) {
+    const wasAsked = claimant.wish !== undefined && claimant.needsAnswer?.(former) !== false;
+    if (wasAsked) await warnOfSilence(access, former);
+    // A database that was only paused, or was not asked, learns by the bell that it has lost the address.
+    if (wasAsked || former.owner !== claim.owner) await new Talk(access, former.owner).ring();
+  }
   return claim;
+}
+
+export async function warnOfSilence(access: BucketAccess, claim: AddressClaim): Promise<void> {
+  access.log?.warn(
+    { event: "backup.owner-silent", owner: describe(await readClaim(access, claim)) },
+    "the former owner of the backup did not answer, so its last writes may be missing here",
+  );
+}
+
+/** Keeps a laptop from a production that is closed, and one tenant from the data of another. */
+async function checkBinding(
+  access: BucketAccess,
+  highest: AddressClaim | undefined,
+  ifMoved: readonly string[],
+): Promise<void> {
+  const origin = await readClaim(access, highest);
+  const isHere = origin.location === access.location || (origin.disk ?? NaN) === access.disk;
+  if (origin.isBound === true && !isHere)
+    throw new AddressTakenError(
+      `${access.bucket.address} belongs to another database ${describe(origin)}, and this one is at ${access.location}. ${FOR_A_COPY}. If that database has moved here, run \`${suggestedCommand(ifMoved)}\` once`,
+    );
 }
 
 /**
  * Waits until the databases of the highest claims have released them, or have been silent. Resolves with the claims
  * that are not released, or with "changed" if there is a new one to ask about.
  *
- * @throws {@link OwnerAnswersError}
+ * @throws {@link AddressTakenError}
  */
 export async function awaitVacancy(
   access: BucketAccess,
@@ -121,11 +148,18 @@ export async function awaitVacancy(
     let answer: Awaited<ReturnType<typeof ask>> = "wait";
     while (answer === "wait") {
       if (wish === undefined || !needsAnswer(claim)) answer = "silent";
-      else answer = await ask(access, claim, { wish, isHighest });
+      else
+        answer = await ask(access, claim, {
+          wish,
+          isHighest,
+          mayHaveEnded: () => mayHaveEnded(access, claim),
+        });
       if (answer === "wait" && !(await isHighest())) return "changed";
     }
     if (answer === "busy")
-      throw new OwnerAnswersError(access.bucket.address, describe(await readClaim(access, claim)));
+      throw new AddressTakenError(
+        `another database ${describe(await readClaim(access, claim))} is running, and owns ${access.bucket.address}. ${FOR_A_COPY}. To replace that database, stop it first, or pass backup: { address, handOver: true } in the start command of the service`,
+      );
     if (answer === "silent") silent.push(claim);
   }
   return silent;
@@ -184,7 +218,7 @@ export async function oldClaimKeys(access: BucketAccess, below: number): Promise
   if (below <= 1) return [];
   const claims = await listClaims(access, 0);
   const old = claims.slice(RECENT_COUNT).filter(({ number }) => number < below);
-  const keys = old.map(({ name }) => CLAIMS + name);
+  const keys = old.flatMap((claim) => [releaseKey(claim), CLAIMS + claim.name]);
   const owners = new Set(claims.slice(0, claims.length - old.length).map(({ owner }) => owner));
   for (const owner of new Set(old.map((claim) => claim.owner)).difference(owners))
     for await (const { key } of access.bucket.list(`${TALKS}${owner}/`, access)) keys.unshift(key);
@@ -193,7 +227,10 @@ export async function oldClaimKeys(access: BucketAccess, below: number): Promise
 
 /** Writes a *note*: a file whose key carries the information. Its text tells who has written it, and how long to wait for an answer. */
 export async function putNote(access: BucketAccess, key: string): Promise<void> {
-  const { location = "", waitMs = TIMES.waitMs } = access;
-  const text = `${NOTE}wait: ${Math.ceil(waitMs)} ms\nhost: ${hostname()}\nlocation: ${location.includes("\n") ? "" : location}\n`;
+  const { location = "", waitMs = TIMES.waitMs, isBound, disk } = access;
+  const isOneLine = !location.includes("\n");
+  const binding =
+    isBound === true && isOneLine ? `bound: yes\n${disk === undefined ? "" : `disk: ${disk}\n`}` : "";
+  const text = `${NOTE}wait: ${Math.ceil(waitMs)} ms\nhost: ${hostname()}\nlocation: ${isOneLine ? location : ""}\n${binding}`;
   await putText(access, key, text);
 }

@@ -9,6 +9,8 @@ export interface Origin {
   readonly host?: string | undefined;
   readonly location?: string | undefined;
   readonly waitMs?: number | undefined;
+  readonly isBound?: boolean | undefined;
+  readonly disk?: string | undefined;
 }
 
 const NOTE_BYTES_MAX = 8192;
@@ -20,10 +22,10 @@ export async function readClaim(
   const bytes =
     claim && (await bucket.read(CLAIMS + claim.name, { start: 0, length: NOTE_BYTES_MAX }, signal));
   const text = bytes === undefined ? "" : Buffer.from(bytes).toString();
-  const [host, location, wait] = [/^host: (.+)\n/m, /^location: (.+)\n/m, /^wait: (\d+) ms\n/m].map(
-    (pattern) => pattern.exec(text)?.[1],
+  const [host, location, wait, bound, disk] = ["host", "location", "wait", "bound", "disk"].map(
+    (field) => new RegExp(`^${field}: (.+)\n`, "m").exec(text)?.[1],
   );
-  return { host, location, waitMs: wait === undefined ? undefined : Number(wait) };
+  return { host, location, waitMs: parseInt(wait ?? "", 10) || undefined, isBound: bound === "yes", disk };
 }
 
 /** Such as "(host web-1, path /data/, last write 2027-03-01T14:30:00.000Z)". */

@@ -1,16 +1,15 @@
 /*
  * How a database asks the owner of an address whether it still runs (docs/internals/protocols/continuous-backup.md#questions).
  *
- * All is said by the names of empty files in a folder of the owner. An asker writes its question, and then rings the bell with the next
- * number. So an idle owner needs one GET to learn that nobody has asked.
+ * An asker writes its question, and then rings the bell with the next number. The question and its answer have that number too. So an
+ * idle owner needs one GET to learn that nobody has asked, and nobody lists old questions.
  */
-import { randomBytes } from "node:crypto";
 import { sleep } from "@holdfast/environment/internal";
-import { BackupError } from "@holdfast/member";
 import { nodeClock } from "@holdfast/platform-node";
 import type { AddressClaim } from "../format/claim-names.ts";
-import { type BucketAccess, putText } from "../format/piece-file.ts";
+import type { BucketAccess } from "../format/piece-file.ts";
 import { readClaim } from "./origins.ts";
+import { hasReleased, releaseOf, Talk } from "./talk.ts";
 
 /** How often an owner looks for questions, and how long an asker waits for an answer, unless the owner's claim states a longer time. */
 export const TIMES: Readonly<Record<"lookMs" | "waitMs" | "pollMs", number>> = {
@@ -25,80 +24,60 @@ export type Wish = "status" | "stop";
 /** With "wait", the owner runs and may yet stop, so the asker asks again. */
 export type Answer = "busy" | "wait";
 
-/** The files in an owner's folder. */
-export interface Talk {
-  readonly names: readonly string[];
-  /** The number of the last bell; 0 if nobody has rung. */
-  readonly bell: number;
-}
-
 /** The limit for withdrawing a question or an unused claim, which is done also after a cancellation. */
 export const WITHDRAWAL_MS = 5000;
 
-export const TALKS = "talks/";
+/** An owner answers this many of the newest bells. The askers of earlier ones have given up. */
+const BELLS_MAX = 16;
 
-const TEXT = "Databases ask the owner of this backup by the names of these files.\n";
+const WISHES: readonly Wish[] = ["status", "stop"];
 
-export async function listTalk({ bucket, signal }: BucketAccess, owner: string): Promise<Talk> {
-  const folder = talkKey(owner, "");
-  const names = await Array.fromAsync(bucket.list(folder, { signal }), ({ key }) => key.slice(folder.length));
-  return { names, bell: Math.max(0, ...names.map(bellOf)) };
+/** A question, and how to learn that its claim is no longer the one to ask about. */
+export interface Question {
+  readonly wish: Wish;
+  /** A cheap look, which may give a false alarm. */
+  readonly mayHaveEnded: () => Promise<boolean>;
+  readonly isHighest: () => Promise<boolean>;
 }
 
-export function isReleased({ names }: Talk, claim: AddressClaim): boolean {
-  return names.includes(releaseOf(claim));
-}
-
-export async function hasReleased(access: BucketAccess, claim: AddressClaim): Promise<boolean> {
-  return isReleased(await listTalk(access, claim.owner), claim);
-}
-
-/** Tells later claimants that they need not ask. */
-export function release(access: BucketAccess, claim: AddressClaim): Promise<void> {
-  return say(access, claim.owner, releaseOf(claim));
-}
-
-/** Makes an owner look at its questions and at the claims. */
-export async function ring(access: BucketAccess, owner: string): Promise<void> {
-  await say(access, owner, `bell-${(await listTalk(access, owner)).bell + 1}`);
-}
-
-/**
- * Asks the database of a claim, and waits for the time that the claim states.
- *
- * @param isHighest - Tells whether the claim is still the one to ask about.
- */
+/** Asks the database of a claim, and waits for the time that the claim states. */
 export async function ask(
   access: BucketAccess,
   claim: AddressClaim,
-  { wish, isHighest }: { readonly wish: Wish; readonly isHighest: () => Promise<boolean> },
+  { wish, mayHaveEnded, isHighest }: Question,
 ): Promise<Answer | "released" | "silent"> {
-  const { owner } = claim;
   if (await hasReleased(access, claim)) return "released";
-  const [id, { waitMs = TIMES.waitMs }] = [randomBytes(6).toString("hex"), await readClaim(access, claim)];
+  const { waitMs = TIMES.waitMs } = await readClaim(access, claim);
   if (waitMs > TIMES.waitMs)
     access.log?.warn(
       { event: "backup.waiting", waitMs },
       'the owner of the backup sends so seldom that its answer may take long; if it is gone, "holdfast restore" with --take-over does not wait',
     );
+  const look = (): Talk => new Talk(access, claim.owner);
+  const bell = (await look().lastBell()) + 1;
+  const id = idOf(wish, bell);
   try {
-    await say(access, owner, `${wish}-${id}`);
-    await ring(access, owner);
+    await look().say(`${wish}-${id}`);
+    // If another asker has rung first, the owner may have looked before this question was there.
+    if (await look().has(`bell-${bell}`)) return "wait";
+    await look().say(`bell-${bell}`);
     for (const endMs = nodeClock.now() + waitMs; ;) {
       await sleep(nodeClock, TIMES.pollMs, access.signal);
       // The time is read first, so that a pause of this process never counts as silence of the owner.
-      const isLast = nodeClock.now() >= endMs;
-      const talk = await listTalk(access, owner);
-      if (isReleased(talk, claim)) return "released";
-      if (talk.names.includes(`busy-${id}`)) return "busy";
-      // The owner's last round may have needed a new claim, which it has released in place of this one.
-      if (talk.names.some((name) => name === `wait-${id}` || releasedBy(name) > claim.number)) return "wait";
-      if (isLast) return (await isHighest()) ? "silent" : "wait";
+      const [isLast, talk] = [nodeClock.now() >= endMs, look()];
+      if (await talk.has(releaseOf(claim))) return "released";
+      const answer = await answerIn(talk, id);
+      if (answer !== undefined) return answer;
+      // The owner's last round may have needed a new claim, which it releases in place of this one.
+      if ((isLast || (await mayHaveEnded())) && !(await isHighest())) return "wait";
+      // Two askers may share a question, and the other one may have withdrawn it before the owner looked.
+      if (isLast) return (await talk.has(`${wish}-${id}`)) ? "silent" : "wait";
     }
   } finally {
     // A question that is left could stop the owner for nothing, so it is withdrawn also after a cancellation.
-    const lasting = { ...access, signal: AbortSignal.timeout(WITHDRAWAL_MS) };
-    await erase(lasting, owner, [`${wish}-${id}`, `busy-${id}`, `wait-${id}`]);
+    await new Talk({ ...access, signal: AbortSignal.timeout(WITHDRAWAL_MS) }, claim.owner).erase([
+      `${wish}-${id}`,
+    ]);
   }
 }
 
@@ -112,7 +91,7 @@ export class Listener {
   }
 
   /**
-   * Answers the open questions. Resolves with the files if a bell has rung, or may have.
+   * Answers the open questions. Resolves with true if a bell has rung, or may have.
    *
    * @param answerTo - It is not asked about an expired question: one that may be older than the wait, so that its asker may be gone.
    */
@@ -120,63 +99,50 @@ export class Listener {
     access: BucketAccess,
     claim: AddressClaim,
     answerTo: (wish: Wish) => Promise<Answer>,
-  ): Promise<Talk | undefined> {
-    const [{ bucket, signal, waitMs = TIMES.waitMs }, { owner }, atMs] = [access, claim, nodeClock.wallMs()];
-    const last = this.#last?.owner === owner ? this.#last : undefined;
-    const isQuiet =
-      last !== undefined &&
-      !bucket.remembersMissing &&
-      (await bucket.read(talkKey(owner, `bell-${last.bell + 1}`), { start: 0, length: 1 }, signal)) ===
-        undefined;
-    const talk = isQuiet ? undefined : await listTalk(access, owner);
-    const isExpired = last === undefined || Math.abs(nodeClock.wallMs() - last.atMs) > waitMs;
-    for (const name of talk?.names ?? []) {
-      const [, wish, id] = /^(status|stop)-(\w+)$/.exec(name) ?? [];
-      if (id === undefined || talk?.names.some((other) => other !== name && other.endsWith(id)) === true)
-        continue;
-      const answer =
-        wish === "status" ? await answerTo("status") : isExpired ? "wait" : await answerTo("stop");
-      await say(access, owner, `${answer}-${id}`);
+  ): Promise<boolean> {
+    const [{ waitMs = TIMES.waitMs }, { owner }, atMs] = [access, claim, nodeClock.wallMs()];
+    const [last, talk] = [this.#last?.owner === owner ? this.#last : undefined, new Talk(access, owner)];
+    const bell = await talk.lastBell(last?.bell);
+    const first = Math.max(last?.bell ?? 0, bell - BELLS_MAX) + 1;
+    for (const [wish, id] of await openQuestions(talk, first, bell)) {
+      const isExpired = last === undefined || Math.abs(nodeClock.wallMs() - last.atMs) > waitMs;
+      await talk.say(`${wish === "stop" && isExpired ? "wait" : await answerTo(wish)}-${id}`);
     }
-    this.#last = { owner, bell: talk?.bell ?? last?.bell ?? 0, atMs };
-    if (talk === undefined || talk.bell === last?.bell) return undefined;
-    const isOld = (name: string): boolean =>
-      name.startsWith("bell-") ? bellOf(name) < talk.bell : releasedBy(name) < claim.number;
-    await erase(access, owner, talk.names.filter(isOld));
-    return talk;
+    this.#last = { owner, bell, atMs };
+    if (bell === last?.bell) return false;
+    await talk.prune({ bell: bell - BELLS_MAX, claim: claim.number });
+    return true;
   }
 }
 
-function talkKey(owner: string, name: string): string {
-  return `${TALKS}${owner}/${name}`;
-}
-
-function releaseOf({ number, name }: AddressClaim): string {
-  return `released-${number}-${name.slice(-8)}`;
-}
-
-/** The number of the claim that a file releases; NaN for any other file. */
-function releasedBy(name: string): number {
-  return Number(/^released-(\d+)-/.exec(name)?.[1]);
-}
-
-function bellOf(name: string): number {
-  return Number(/^bell-(\d+)$/.exec(name)?.[1] ?? 0);
-}
-
-function say(access: BucketAccess, owner: string, name: string): Promise<void> {
-  return putText(access, talkKey(owner, name), TEXT);
-}
-
-/** Deletes files in their order. A bucket may forbid that, and then they stay: an answered question and an old bell mean nothing. */
-async function erase(
-  { bucket, signal }: BucketAccess,
-  owner: string,
-  names: readonly string[],
-): Promise<void> {
-  try {
-    for (const name of names) await bucket.delete(talkKey(owner, name), signal);
-  } catch (error) {
-    if (!(error instanceof BackupError) && !signal.aborted) throw error;
+/** The wishes and ids of the questions of these bells that have no answer. */
+async function openQuestions(talk: Talk, first: number, last: number): Promise<readonly [Wish, string][]> {
+  const asked: Map<string, Wish> = new Map();
+  let isExplained = true;
+  for (let bell = first; bell <= last; bell += 1) {
+    let hasQuestion = false;
+    for (const wish of WISHES) {
+      const id = idOf(wish, bell);
+      const isAnswered = (await answerIn(talk, id)) !== undefined;
+      if (!isAnswered && (await talk.has(`${wish}-${id}`))) asked.set(id, wish);
+      hasQuestion ||= isAnswered || asked.has(id);
+    }
+    isExplained &&= hasQuestion;
   }
+  // The questions of release 0.7 have random ids, which only a listing shows.
+  const names = isExplained ? new Set<string>() : await talk.names();
+  for (const name of names) {
+    const [, wish, id] = /^(status|stop)-([\da-f]+)$/.exec(name) ?? [];
+    if (id !== undefined && !names.has(`busy-${id}`) && !names.has(`wait-${id}`)) asked.set(id, wish as Wish);
+  }
+  return Array.from(asked, ([id, wish]) => [wish, id]);
+}
+
+async function answerIn(talk: Talk, id: string): Promise<Answer | undefined> {
+  for (const answer of ["busy", "wait"] as const) if (await talk.has(`${answer}-${id}`)) return answer;
+  return undefined;
+}
+
+function idOf(wish: Wish, bell: number): string {
+  return `${wish === "stop" ? "s" : "q"}${bell}`;
 }

@@ -1,11 +1,11 @@
 /* Chooses the history that a restore reads, and claims the address for a restore that will go on with it. */
-import type { Logger } from "@holdfast/environment";
+import { type Logger, pathOperand } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
 import { type AddressClaim, claimOf, newOwner } from "../format/claim-names.ts";
 import type { History } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
 import { lastBranches, listBranches, noteBranch } from "../history/branches.ts";
-import { awaitVacancy, listClaims, OwnerAnswersError, takeClaim } from "../history/claims.ts";
+import { AddressTakenError, awaitVacancy, listClaims, takeClaim } from "../history/claims.ts";
 import { lineageOf } from "../history/lineage.ts";
 import type { Wish } from "../history/questions.ts";
 import { findRivals } from "../history/rivals.ts";
@@ -71,11 +71,19 @@ export async function chooseHistory(
   if (choice.history !== undefined && chosen === undefined)
     throw noSuchHistory(access, choice.history, before.main.history);
   if (choice.history === undefined && conflict !== undefined) throw conflict;
+  const { bucket, location = "" } = access;
+  const ifMoved =
+    wish === "status"
+      ? ["holdfast", "restore", bucket.address, pathOperand(location), "--take-over"]
+      : undefined;
   const claim =
     choice.claims === true
-      ? await takeClaim(access, { owner: newOwner(), above: claimOf(before.main.newest), wish }).catch(
-          claimFailed,
-        )
+      ? await takeClaim(access, {
+          owner: newOwner(),
+          above: claimOf(before.main.newest),
+          wish,
+          ifMoved,
+        }).catch(claimFailed)
       : undefined;
   const { main = before.main, histories } = claim === undefined ? before : await surveyAddress(access);
   const lineage = lineageOf(chosen ?? main.history, histories);
@@ -92,7 +100,7 @@ export async function chooseHistory(
 
 /** Throws the error of a failed claim. An error of the bucket becomes a {@link ClaimFailedError} with the same code and message. */
 function claimFailed(cause: unknown): never {
-  if (cause instanceof OwnerAnswersError) throw new BackupError(cause.code, cause.message);
+  if (cause instanceof AddressTakenError) throw new BackupError(cause.code, cause.message);
   throw cause instanceof BackupError ? new ClaimFailedError(cause.code, cause.message, { cause }) : cause;
 }
 

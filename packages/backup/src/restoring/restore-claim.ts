@@ -7,7 +7,8 @@ import { backgroundClock } from "@holdfast/platform-node/internal";
 import type { AddressClaim } from "../format/claim-names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
 import { giveUp, listClaims } from "../history/claims.ts";
-import { hasReleased, Listener, TIMES } from "../history/questions.ts";
+import { Listener, TIMES } from "../history/questions.ts";
+import { hasReleased } from "../history/talk.ts";
 import { surveyAddress } from "../history/survey.ts";
 import { chooseHistory, type ChosenHistory, type MomentChoice } from "./choose-history.ts";
 

@@ -36,18 +36,18 @@ export function conflictOf(access: BucketAccess, position: Place, url: string): 
   if (standing === "owner") return undefined;
   if (standing === "copy")
     return conflict(
-      `this database is a copy, and is not backed up, because another database ${other} owns ${address}. If people are to use this one, ${takeOverAdvice(access, url)}`,
+      `this database is a copy, and is not backed up, because another database ${other} owns ${address}. To use it as a copy, open it with restoreOnly, or without the option backup. If people are to use this one, ${takeOverAdvice(access, url)}`,
     );
   if (standing === "lost")
     return conflict(
-      `this database has given up ${address}, or another database ${other} has taken it, so it takes no writes. It goes on if that one ends without a change`,
+      `this database has given up ${address}, or another database ${other} has taken it, so it has ended. It goes on if that one ends without a change`,
     );
   const way =
     last === undefined
       ? "does not give this one"
       : `gives its state only with --history ${branchId(history, last)}`;
   return conflict(
-    `another database ${other} owns ${address}, so this one takes no writes, and a restore ${way}. If a deploy has replaced this one, stop it. Otherwise ${takeOverAdvice(access, url)}`,
+    `another database ${other} owns ${address}, so this one has ended, and a restore ${way}. If a deploy has replaced this one, stop it. Otherwise ${takeOverAdvice(access, url)}`,
   );
 }
 

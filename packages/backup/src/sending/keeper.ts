@@ -8,19 +8,13 @@ import { backgroundClock, nodeClock } from "@holdfast/platform-node/internal";
 import type { BackupStop } from "@holdfast/volume/internal";
 import { type AddressClaim, parseClaim } from "../format/claim-names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
-import { awaitVacancy, listClaims, OwnerAnswersError } from "../history/claims.ts";
+import { AddressTakenError, awaitVacancy, listClaims, warnOfSilence } from "../history/claims.ts";
 import { readClaim } from "../history/origins.ts";
-import {
-  type Answer,
-  hasReleased,
-  isReleased,
-  Listener,
-  release,
-  TIMES,
-  type Wish,
-} from "../history/questions.ts";
+import { type Answer, Listener, TIMES, type Wish } from "../history/questions.ts";
 import { parseState, type SenderState, type StateLink, updateState } from "../history/sender-state.ts";
+import { hasReleased, release } from "../history/talk.ts";
 import { BehindError } from "./conflicts.ts";
+import { Reclaims } from "./reclaims.ts";
 import type { SenderParts } from "./sender.ts";
 import { successorOf } from "./standing.ts";
 import { stopwatch } from "./stopwatch.ts";
@@ -31,8 +25,6 @@ export interface KeeperParts extends Pick<SenderParts, "ownership" | "offer" | "
   /** The bucket, and the signal that stops the keeper. */
   readonly access: BucketAccess & { readonly waitMs: number };
   readonly lookMs: number;
-  /** Called at each look, with the reason for which the database takes no writes, if there is one. */
-  readonly onLook: (stop: BackupStop | undefined) => void;
 }
 
 /** A database that has handed over looks this often, so that it is soon unready once its successor has claimed. */
@@ -45,6 +37,7 @@ const PAUSE_SHARE = 5 / 6;
 export class Keeper {
   readonly #parts: KeeperParts;
   readonly #listener: Listener = new Listener();
+  readonly #reclaims: Reclaims = new Reclaims();
   #cancelTimer: Cancel | undefined;
   #sinceAwakeMs = stopwatch();
   #doubt: Promise<void> | undefined;
@@ -106,11 +99,10 @@ export class Keeper {
   }
 
   async #look(): Promise<void> {
-    const [{ link, access, offer, onLook }, { lookMs }] = [this.#parts, this.#pace];
+    const [{ link, access, offer }, { lookMs }] = [this.#parts, this.#pace];
     const { turn, record } = await link.look(lookMs, access.signal);
     const state = parseState(record?.state);
     const [claim, stop] = [parseClaim(state.claim), state.copy === "declared" ? undefined : state.stop];
-    onLook(stop);
     if (turn !== "again") this.#listener.forget();
     if ((record?.target || offer.target) !== offer.target || state.copy === "declared") return;
     if (claim !== undefined && claim.name !== this.#pace.claim) await this.#followPace(claim);
@@ -118,13 +110,14 @@ export class Keeper {
     if (stop === "handed") this.#tick(Math.min(HANDED_LOOK_MS, lookMs));
     if (stop === "handing") this.#begin("work", () => this.#handOver());
     else if (state.supersededMs !== undefined) return this.#begin("work", () => this.#takeBack(state));
+    this.#reclaims.reset();
     if (claim === undefined) return;
-    const talk = await this.#listener.look(access, claim, (wish) => this.#answer(wish));
-    if (talk === undefined || (await this.#checkClaims(access, state)) === "lost") return;
+    const hasRung = await this.#listener.look(access, claim, (wish) => this.#answer(wish));
+    if (!hasRung || (await this.#checkClaims(access, state)) === "lost") return;
     // The address could not be reached at the start, so the claim of the last run is still the highest. A single run
     // of a command, which has no interval, claims only when it has something to send.
-    if (isReleased(talk, claim) && stop === undefined && offer.everyMs !== 0)
-      this.#begin("work", () => this.#admit(state));
+    if (stop === undefined && offer.everyMs !== 0 && (await hasReleased(access, claim)))
+      this.#begin("work", async () => void (await this.#admit(state)));
   }
 
   /** Askers wait as long as the claim states, and a process with a shorter interval may have written it. */
@@ -144,10 +137,9 @@ export class Keeper {
     return "wait";
   }
 
-  /** The server has stopped the writes, so one round sends all that was confirmed. If it fails, the database goes on. */
+  /** The server lets the handlers end, and stops the writes before it begins a round. So one round sends all that was confirmed. If it fails, the database goes on. */
   async #handOver(): Promise<void> {
     const { access, flush, log } = this.#parts;
-    this.#parts.onLook("handing");
     try {
       await flush();
     } catch (error) {
@@ -161,7 +153,7 @@ export class Keeper {
     await release(access, claim);
     log.warn(
       { event: "backup.handed-over" },
-      "another database has asked for the address of the backup, so this one takes no more writes",
+      "another database has asked for the address of the backup, so this one has ended",
     );
     this.#tick(HANDED_LOOK_MS);
   }
@@ -177,14 +169,12 @@ export class Keeper {
   }
 
   async #takeBack(state: SenderState): Promise<void> {
-    const { access, ownership } = this.#parts;
+    const [{ access, ownership }, { lookMs }] = [this.#parts, this.#pace];
+    const ageMs = Math.abs(wallMs() - (state.supersededMs ?? 0));
+    if (!(await this.#reclaims.isDue(access))) return;
     const claims = await listClaims(access);
     const isUnclaimed = claims[0]?.name === state.claim;
-    if (
-      state.stop === "handed" &&
-      isUnclaimed &&
-      Math.abs(wallMs() - (state.supersededMs ?? 0)) < access.waitMs
-    ) {
+    if (state.stop === "handed" && isUnclaimed && ageMs < access.waitMs) {
       // The release may have failed, or the process that has handed over may have closed before it.
       const [claim] = claims;
       if (claim !== undefined && !(await hasReleased(access, claim))) await release(access, claim);
@@ -192,35 +182,38 @@ export class Keeper {
     }
     if (state.stop === undefined || (state.stop === "handed" && !isUnclaimed))
       await this.#setStop(state, "lost");
+    await this.#reclaims.begin(access, claims[0], { lookMs, ageMs });
     try {
       const needsAnswer = ({ name }: AddressClaim): boolean => name !== ownership.held;
       const vacancy = await awaitVacancy(access, claims, { wish: "status", needsAnswer });
-      if (vacancy !== "changed") await this.#admit(state, claims[0]);
+      if (vacancy === "changed" || !(await this.#admit(state, claims[0]))) return;
+      for (const claim of vacancy.filter(needsAnswer))
+        await warnOfSilence({ ...access, log: this.#parts.log }, claim);
     } catch (error) {
-      if (!(error instanceof OwnerAnswersError || error instanceof BehindError)) throw error;
+      if (!(error instanceof AddressTakenError || error instanceof BehindError)) throw error;
       await this.#setStop(state, error instanceof BehindError ? "replaced" : "lost");
     }
   }
 
-  async #admit(before: SenderState, silent?: AddressClaim): Promise<void> {
+  async #admit(before: SenderState, silent?: AddressClaim): Promise<boolean> {
     const { access, ownership, flush, log } = this.#parts;
     const admitted = await ownership.admit(access, before, { silent });
     const isSame = ({ moment, lastNumber, claim }: SenderState): boolean =>
       moment === before.moment && lastNumber === before.lastNumber && claim === before.claim;
-    if (!(await this.#update((state) => (isSame(state) ? admitted : undefined)))) return;
+    if (!(await this.#update((state) => (isSame(state) ? admitted : undefined)))) return false;
     if (before.supersededMs !== undefined)
       log.warn(
         { event: "backup.taken-back" },
-        "no other database uses the address of the backup, so this one takes writes again",
+        "no other database uses the address of the backup, so this one goes on",
       );
     await flush();
+    return true;
   }
 
   async #setStop({ claim }: SenderState, stop: BackupStop): Promise<void> {
-    const stopped = await this.#update((state) =>
+    await this.#update((state) =>
       state.claim === claim ? { ...state, stop, supersededMs: state.supersededMs ?? wallMs() } : undefined,
     );
-    if (stopped !== undefined) this.#parts.onLook(stop);
   }
 
   #update(change: (state: SenderState) => SenderState | undefined): Promise<SenderState | undefined> {

@@ -3,6 +3,7 @@
  * claim that is stored in the volume is not enough, because a clone of the disk has that claim too.
  */
 import { hostname } from "node:os";
+import { pathOperand } from "@holdfast/environment/internal";
 import {
   type AddressClaim,
   claimOf,
@@ -15,19 +16,19 @@ import type { BucketAccess } from "../format/piece-file.ts";
 import { branchId, lastBranches, noteBranch } from "../history/branches.ts";
 import { isUnchangedSince } from "../history/changes.ts";
 import {
+  AddressTakenError,
   claimAbove,
   giveUp,
   listClaims,
   mayHaveEnded,
-  OwnerAnswersError,
   putNote,
   untilClaimed,
 } from "../history/claims.ts";
 import { readClaim } from "../history/origins.ts";
-import { hasReleased } from "../history/questions.ts";
 import type { SenderState } from "../history/sender-state.ts";
 import { hasLaterBase } from "../history/survey.ts";
-import { BehindError } from "./conflicts.ts";
+import { hasReleased } from "../history/talk.ts";
+import { BehindError, conflictOf } from "./conflicts.ts";
 import { findPosition, type Position } from "./position.ts";
 
 /**
@@ -46,6 +47,10 @@ export interface Admission {
   readonly isLazy?: boolean;
   /** A claim whose database has just been asked, and was silent. */
   readonly silent?: AddressClaim | undefined;
+  /** True if the volume records this host and location as those of one of its senders. */
+  readonly isAtHome?: boolean;
+  /** True if the database is refused at an address that is bound to another location. */
+  readonly keepsToBinding?: boolean;
 }
 
 /** A database's state, and its position at the last listing. */
@@ -59,6 +64,7 @@ interface Claiming extends Sight {
   /** True if the database takes writes. It then answers also for a claim whose attempt has failed, and does not release it. */
   readonly isRunning?: boolean;
   readonly isClone?: boolean;
+  readonly ifMoved?: readonly string[] | undefined;
 }
 
 /** The claims of one thread for one volume. */
@@ -66,11 +72,14 @@ export class Ownership {
   /** The name of the last claim that this thread has written. */
   held: string | undefined;
   readonly #url: string;
+  readonly #isHeir: boolean;
   /** The id of the last branch for which this thread has written a note. */
   #branch: string | undefined;
 
-  constructor(url: string, held: string | undefined) {
+  /** @param isHeir - True for a program without the option. It never takes the address from another database. */
+  constructor(url: string, held: string | undefined, isHeir: boolean = false) {
     this.#url = url;
+    this.#isHeir = isHeir;
     this.held = held;
   }
 
@@ -81,16 +90,24 @@ export class Ownership {
   /**
    * Gets the address for a database that starts, or that has lost it. Resolves with the state that the volume must store.
    *
-   * @throws {@link OwnerAnswersError}, {@link BehindError}
+   * @throws {@link AddressTakenError}, {@link BehindError}
    */
-  admit(access: BucketAccess, given: SenderState, { isLazy, silent }: Admission): Promise<SenderState> {
+  admit(access: BucketAccess, given: SenderState, admission: Admission): Promise<SenderState> {
+    const { isLazy, silent, isAtHome = false, keepsToBinding = false } = admission;
     const hadLost = (given.supersededMs ?? given.stop) !== undefined;
     return untilClaimed(access, async () => {
       const sight = await this.#catchUp(access, { ...given, supersededMs: undefined, stop: undefined });
       const { state, found } = sight;
-      if (found.standing === "copy") return given;
+      if (found.standing === "copy" && access.isBound !== true) return given;
       const [highest] = found.claims;
-      const isOwn = highest !== undefined && (await this.#isOfThisFile(access, highest, sight));
+      const isOfOther = highest !== undefined && highest.owner !== this.#ownerOf(state);
+      if (found.standing === "copy" || (this.#isHeir && isOfOther))
+        throw new AddressTakenError(
+          conflictOf(access, found, this.#url)?.message ?? "another database has the address",
+        );
+      const isOfThisFile = (claim: AddressClaim): Promise<boolean> =>
+        this.#isOfThisFile(access, claim, { ...sight, isAtHome });
+      const isOwn = highest !== undefined && (await isOfThisFile(highest));
       // The claim of a killed process is not used again: an asker may just have found it silent.
       const isKept =
         isOwn &&
@@ -100,10 +117,14 @@ export class Ownership {
       if (isKept) return { ...state, ...found.file };
       // A clone of the disk claims under a new id, so that its original knows that it has lost the address.
       const last = isOwn ? undefined : found.claims.find(({ name }) => name === state.claim);
-      const isClone = last !== undefined && !(await this.#isOfThisFile(access, last, sight));
+      const isClone = last !== undefined && !(await isOfThisFile(last));
+      const isNewcomer = keepsToBinding && !isOwn && (last === undefined || isClone);
+      const ifMoved = isNewcomer
+        ? ["holdfast", "backup", pathOperand(access.location ?? this.#url), access.bucket.address]
+        : undefined;
       const needsAnswer = (claim: AddressClaim): boolean =>
         claim.name !== silent?.name && !(isOwn && claim === highest);
-      const after = await this.#claim(access, { state, found, needsAnswer, isClone });
+      const after = await this.#claim(access, { state, found, needsAnswer, isClone, ifMoved });
       if (after === undefined) return undefined;
       // A number without a moment makes the next round send a step, even an empty one. So no late step of the database
       // that had the address in between can displace this one's.
@@ -159,7 +180,7 @@ export class Ownership {
       if (renewed === undefined) throw new NewClaimError(access);
       return { ...renewed.found, claim: renewed.claim };
     } catch (error) {
-      if (!(error instanceof OwnerAnswersError)) throw error;
+      if (!(error instanceof AddressTakenError)) throw error;
       return await this.locate(access, { ...state, supersededMs: 0 });
     }
   }
@@ -170,11 +191,17 @@ export class Ownership {
    */
   async #claim(
     access: BucketAccess,
-    { state, found, needsAnswer, isRunning, isClone }: Claiming,
+    { state, found, needsAnswer, isRunning, isClone, ifMoved }: Claiming,
   ): Promise<(Sight & { readonly claim: AddressClaim }) | undefined> {
     const above = Math.max(claimOf(found.survey.main?.newest), claimOf({ number: state.lastNumber ?? 0 }));
     const owner = (isClone === true ? undefined : this.#ownerOf(state)) ?? newOwner();
-    const claim = await claimAbove(access, found.claims, { owner, above, wish: "status", needsAnswer });
+    const claim = await claimAbove(access, found.claims, {
+      owner,
+      above,
+      wish: "status",
+      needsAnswer,
+      ifMoved,
+    });
     if (claim === undefined) return undefined;
     this.held = claim.name;
     let isKept = false;
@@ -214,10 +241,16 @@ export class Ownership {
   }
 
   /** True if this very file has written the claim, so that nobody else can be running under it. */
-  async #isOfThisFile(access: BucketAccess, claim: AddressClaim, { state, found }: Sight): Promise<boolean> {
+  async #isOfThisFile(
+    access: BucketAccess,
+    claim: AddressClaim,
+    { state, found, isAtHome }: Sight & Admission,
+  ): Promise<boolean> {
     if (claim.name === this.held) return true;
     if (claim.owner !== this.#ownerOf(state) || (state.inode ?? found.file.inode) !== found.file.inode)
       return false;
+    // The hosts of a shared disk are one database. A clone of the disk runs at a place that the volume does not know.
+    if (isAtHome === true && claim.name === state.claim) return true;
     const { host, location } = await readClaim(access, claim);
     return host === hostname() && location === access.location;
   }

@@ -78,6 +78,8 @@ interface Payload {
   readonly stored?: SenderState | undefined;
 }
 
+const HEIR_ADVICE = '; an earlier open has turned it on, and "holdfast backup" with --forget ends it';
+
 const CONFLICT = "ERR_HOLDFAST_BACKUP_CONFLICT";
 
 /** While it sends, a sender lists the bucket this often, to notice lost files and other writers. */
@@ -417,7 +419,7 @@ export class Sender implements BackupSender {
     )
       this.#parts.log.warn(
         { event: "backup.failed", err: error },
-        "the backup fails, so a restore would lack the latest writes",
+        `the backup fails, so a restore would lack the latest writes${this.offer.isHeir === true ? HEIR_ADVICE : ""}`,
       );
     this.#warnedOf = problem;
     return { problem };

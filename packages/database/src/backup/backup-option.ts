@@ -1,8 +1,9 @@
-/* The option `backup` of `open`. The code of the backup is loaded only for a program that passes it. */
+/* The option `backup` of `open`. The code of the backup is loaded only for a database that has one. */
+import { realpath } from "node:fs/promises";
 import { dirname, join, sep } from "node:path";
 import { fileURLToPath } from "node:url";
 import type * as backupCode from "@holdfast/backup";
-import type { Bucket, ContinuousBackup } from "@holdfast/backup";
+import type { BackupSettings, Bucket, ContinuousBackup } from "@holdfast/backup";
 import {
   checkBoolean,
   type Logger,
@@ -17,7 +18,7 @@ import {
 import { BackupError } from "@holdfast/member";
 import { processWarnings } from "@holdfast/platform-node/internal";
 import { restoreVolumeBy } from "@holdfast/volume-node/internal";
-import { FOLDER_LABEL, VolumeError } from "@holdfast/volume/internal";
+import { BACKUP_WHOLE_ADDRESS_BYTES_MAX, FOLDER_LABEL, VolumeError } from "@holdfast/volume/internal";
 
 /** The settings of a continuous backup. */
 export interface ContinuousBackupOptions {
@@ -80,11 +81,10 @@ export class BackupOption {
       );
     const address = addressOf(isAddress ? "backup" : "backup.address", options.address);
     const code: BackupCode = await import("@holdfast/backup");
-    return new BackupOption(code, await code.openBucket(address, { database: String(location) }), {
-      ...options,
-      address,
-      log,
-    });
+    const bucket = await code.openBucket(address, { database: String(location) });
+    if (Buffer.byteLength(bucket.address) > BACKUP_WHOLE_ADDRESS_BYTES_MAX)
+      throw new RangeError(`the address of a backup has at most ${BACKUP_WHOLE_ADDRESS_BYTES_MAX} bytes`);
+    return new BackupOption(code, bucket, { ...options, address, log });
   }
 
   /** False if the address is empty. */
@@ -124,7 +124,8 @@ export class BackupOption {
           bucket,
           signal,
           log: this.#options.log,
-          location: join(dirname(draft), sep),
+          location: join(await realpath(dirname(draft)), sep),
+          isBound: true,
           waitMs: this.#code.waitMsOf(this.#options),
         },
         sends ? { claims: true, wish: this.#options.handOver === true ? "stop" : "status" } : {},
@@ -180,7 +181,7 @@ export class BackupOption {
   }
 
   /** The backup of the volume at `url`; undefined if the address is only read. */
-  backupOf(url: string, onStop: () => void): ContinuousBackup | undefined {
+  backupOf(url: string, role: BackupSettings["role"]): ContinuousBackup | undefined {
     if (this.#options.restoreOnly === true) {
       this.bucket.close();
       return undefined;
@@ -189,7 +190,7 @@ export class BackupOption {
       ...this.#options,
       url,
       claim: this.#claim,
-      onStop,
+      role,
     });
   }
 }

@@ -26,7 +26,6 @@ import {
   writeWholeFile,
 } from "@holdfast/volume-node/light";
 import type { Scope } from "../handle/scope.ts";
-import type { SharedVolume } from "../opening/shared-volume.ts";
 
 /** Options of `backup`. */
 export interface SaveOptions extends SignalOptions {
@@ -75,7 +74,7 @@ export async function saveBackup(
   shared.needMembership();
   const checkAndSave = async (): Promise<SavedBackup> => {
     await checkTarget({ path, url: shared.found.url, isForced: options.force === true });
-    return await saveUndisturbed(shared, path, options);
+    return await saveUndisturbed(scope, path, options);
   };
   return await scope.call(() => shared.line.afterWrites(checkAndSave, options.signal));
 }
@@ -95,14 +94,14 @@ async function checkTarget(target: { path: string; url: string; isForced: boolea
 }
 
 async function saveUndisturbed(
-  shared: SharedVolume,
+  { shared, volume: lasting }: Scope,
   path: string,
   options: SaveOptions,
 ): Promise<SavedBackup> {
   for (let disturbedCount = 0; ; disturbedCount += 1) {
     try {
       return await shared.change(
-        shared.lasting,
+        lasting,
         (volume) => save(volume, { path, source: devicePath(shared.found.url) }, options),
         options.signal,
       );

@@ -149,9 +149,8 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   /** The names of all datasets, in order. */
   async datasets(options?: SignalOptions): Promise<readonly string[]> {
     const signal = signalOf(options);
-    const { lasting } = this.#scope.shared;
     const names = await this.#scope.call(() =>
-      lasting.repeat((volume) => volume.member.datasets({ signal }), signal),
+      this.#scope.volume.repeat((volume) => volume.member.datasets({ signal }), signal),
     );
     return names.filter((name) => !isLedgerName(name));
   }
@@ -179,7 +178,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
       if (earlier !== undefined) await cancellable(earlier, signal, "destroying the dataset");
       await destroyWithLedger(volume, { url: shared.found.url, name, infos }, signal);
     };
-    await this.#scope.write(() => shared.change(shared.lasting, destroy, signal));
+    await this.#scope.write(() => shared.change(this.#scope.volume, destroy, signal));
   }
 
   /** Opens a store for objects of any size, such as uploaded files, and creates it if it does not exist. */
@@ -205,17 +204,18 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
    */
   async flush(options?: SignalOptions): Promise<void> {
     const signal = signalOf(options);
-    const { line, lasting } = this.#scope.shared;
-    await this.#scope.call(() => line.afterWrites(() => flush(lasting, signal), signal));
+    const { line } = this.#scope.shared;
+    await this.#scope.call(() => line.afterWrites(() => flush(this.#scope.volume, signal), signal));
   }
 
   /**
    * Resolves when the continuous backup has all writes that any process has acknowledged, and the earlier ones of this thread that were not awaited.
    *
-   * @throws {@link BackupError} with the cause if they cannot be sent now, or if no process has the option `backup`.
+   * @throws {@link BackupError} with the cause if they cannot be sent now, or if no process sends a backup.
    */
   async flushBackup(options?: SignalOptions): Promise<void> {
     const signal = signalOf(options);
+    // In a database that has ended, the error of a round names the other database, and the history with the last writes.
     const { line, lasting } = this.#scope.shared;
     await this.#scope.write(() =>
       line.afterWrites(

@@ -3,7 +3,14 @@ import { type Cancel, cancellable, onAbort, withAnySignal } from "@holdfast/envi
 import { type CloseOptions, ReadOnlyError } from "@holdfast/member";
 import { type ItemOwner, WEIGHTS } from "@holdfast/item-store/internal";
 import { ClosedError } from "@holdfast/volume";
-import { type Caller, type Membership, pendingCalls, refusalInMigration } from "@holdfast/volume-node/light";
+import type { VolumePort } from "@holdfast/volume-node/internal";
+import {
+  type Caller,
+  type Lasting,
+  type Membership,
+  pendingCalls,
+  refusalInMigration,
+} from "@holdfast/volume-node/light";
 import { Shutdown } from "../queue/shutdown.ts";
 import type { SharedVolume } from "../opening/shared-volume.ts";
 
@@ -17,6 +24,8 @@ export type LeaderStopper = (impatience: AbortSignal) => Promise<void>;
 export class Scope implements Caller {
   readonly shared: SharedVolume;
   readonly isReadOnly: boolean;
+  /** The parent of all that the handle opens. A handle that only reads goes on in a database that has ended. */
+  readonly volume: Lasting<VolumePort>;
   readonly #leaders: Set<LeaderStopper> = new Set();
   readonly #watches: Set<Closer> = new Set();
   readonly #holdings: Set<Closer> = new Set();
@@ -33,6 +42,7 @@ export class Scope implements Caller {
   constructor(shared: SharedVolume, { readOnly = false }: { readonly readOnly?: boolean } = {}) {
     this.shared = shared;
     this.isReadOnly = readOnly;
+    this.volume = readOnly ? shared.lasting : shared.tenure;
   }
 
   /** True once `close` was called. */
@@ -135,14 +145,14 @@ export class Scope implements Caller {
 
   /** The owner of this handle's ephemeral items. */
   ownerIn(membership: Membership): ItemOwner {
-    if (this.#owner?.membership !== membership)
+    if (this.#owner?.membership.volume !== membership.volume)
       this.#owner = { value: membership.volume.joined().itemOwner(), membership };
     return this.#owner.value;
   }
 
   async endEphemeralItems(): Promise<void> {
     const owner = this.#owner;
-    if (owner === undefined || owner.membership.isOver) return;
+    if (owner === undefined || owner.membership.volume.hasEnded) return;
     await owner.value.close().catch(async (error: unknown) => {
       if (!(await owner.membership.isLostWith(error))) throw error;
     });

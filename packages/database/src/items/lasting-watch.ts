@@ -13,7 +13,7 @@ import {
 import { ReadOnlyError } from "@holdfast/member";
 import { VolumeError } from "@holdfast/volume";
 import type { VolumePort } from "@holdfast/volume-node/internal";
-import { hasEarlierFormat, type Lasting, type Work } from "@holdfast/volume-node/light";
+import { hasEarlierFormat, type Lasting, type Membership, type Work } from "@holdfast/volume-node/light";
 import { change } from "../calls/remedies.ts";
 import { replacePredecessor, type ReplacingOptions } from "../handle/replacing.ts";
 import type { SharedVolume } from "../opening/shared-volume.ts";
@@ -94,16 +94,24 @@ class Source {
     const { signal } = this.#ending;
     for (;;) {
       try {
-        return yield* this.#dataset.resume((dataset) => this.#pagesOf(dataset, prefix), signal);
+        return yield* this.#dataset.resume(
+          (dataset, membership) => this.#pagesOf(dataset, prefix, membership),
+          signal,
+        );
       } catch (error) {
         await this.#shared.lasting.outlast(error, signal);
       }
     }
   }
 
-  #pagesOf(dataset: DatasetPort, prefix: Uint8Array): AsyncGenerator<WatchPage, void, void> {
+  #pagesOf(
+    dataset: DatasetPort,
+    prefix: Uint8Array,
+    { renewal }: Membership,
+  ): AsyncGenerator<WatchPage, void, void> {
     this.#position = this.#watcher?.position ?? this.#position;
-    const watcher = watchDataset(dataset, { prefix, from: this.#position, signal: this.#ending.signal });
+    const signal = AbortSignal.any([this.#ending.signal, renewal]);
+    const watcher = watchDataset(dataset, { prefix, from: this.#position, signal });
     this.#watcher = watcher;
     return watcher.steps("own");
   }

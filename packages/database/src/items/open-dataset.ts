@@ -122,9 +122,9 @@ async function openParts(
     return { id, name, kind: "sealed" };
   };
   const identity = await scope.call(() =>
-    cancellable(shared.change(shared.lasting, find, signal), signal, "opening the dataset"),
+    cancellable(shared.change(scope.volume, find, signal), signal, "opening the dataset"),
   );
-  const dataset = shared.lasting.derive(async (volume) =>
+  const dataset = scope.volume.derive(async (volume) =>
     (await volume.dataset()).beside(identity, durability),
   );
   await dataset.current(signal).finally(dataset.hold());

@@ -1,4 +1,4 @@
-/* The named locks of a database. A wait continues after a rejoin. A held lock is lost, and its signal aborts. */
+/* The named locks of a database. A wait continues after a rejoin. A held lock is lost, and its signal aborts. Both end with the tenure of the database. */
 import {
   type Cancel,
   checkFunction,
@@ -10,7 +10,9 @@ import {
   type OptionChecks,
   optionsOf,
   type SignalOptions,
+  withAnySignal,
 } from "@holdfast/environment/internal";
+import { SupersededError } from "@holdfast/item-store";
 import type { Lock } from "@holdfast/lock-client";
 import { nodeClock } from "@holdfast/platform-node";
 import type { VolumePort } from "@holdfast/volume-node/internal";
@@ -109,9 +111,9 @@ export class DatabaseLocks {
       const lock = await this.lock(name, options)
         .catch((error: unknown) => {
           if (options.timeoutMs !== undefined) throw error;
-          // The wait for the leadership continues after a disk failure, because the program would not begin it again.
+          // The wait for the leadership continues after a disk failure or a failed deploy, because the program would not begin it again.
           return this.#scope.wait(options.signal, (signal) =>
-            this.#scope.shared.lasting.outlast(error, signal),
+            this.#scope.shared.tenure.outlast(error, signal),
           );
         })
         .catch((error: unknown) => {
@@ -168,16 +170,20 @@ export class DatabaseLocks {
       // waits for the server to grant or refuse the lock.
       return leftMs <= 0 ? 0 : Math.max(leftMs, REJOINED_WAIT_MS_MIN);
     };
-    return this.#scope.wait(options.signal, (signal) =>
-      this.#scope.shared.lasting.repeat(
-        (volume) => take(volume, { ...options, signal, timeoutMs: timeoutMs() }),
-        signal,
-      ),
+    const { tenure } = this.#scope.shared;
+    const { signal: ending } = tenure;
+    const wait = (signal: AbortSignal): Promise<R> =>
+      tenure.repeat((volume) => take(volume, { ...options, signal, timeoutMs: timeoutMs() }), signal);
+    return this.#scope.wait(options.signal, (closed) =>
+      withAnySignal([closed, ending], wait).catch((error: unknown) => {
+        throw ending.aborted && !closed.aborted ? new SupersededError() : error;
+      }),
     );
   }
 
   #own(lock: Lock): DatabaseLock {
-    const { lasting } = this.#scope.shared;
+    const { lasting, tenure } = this.#scope.shared;
+    const { signal: ending } = tenure;
     const release = (): Promise<void> => {
       this.#forget(lock);
       return lock.release().finally(lasting.hold());
@@ -188,16 +194,25 @@ export class DatabaseLocks {
       if (old.isHeld) break;
       this.#forget(old);
     }
-    this.#held.set(lock, this.#scope.addHolding(release));
+    // The holder is told first, and keeps the lock while it finishes.
+    const finish = (timeIsUp: AbortSignal): Promise<void> =>
+      new Promise<void>((resolve) => [lock.signal, timeIsUp].forEach((each) => onAbort(each, resolve))).then(
+        release,
+      );
+    const cancels = [this.#scope.addHolding(release), tenure.onEnding(finish)];
+    this.#held.set(lock, () => cancels.forEach((cancel) => cancel()));
+    let signal: AbortSignal | undefined;
     const own = {
       name: lock.name,
       mode: lock.mode,
       token: lock.token.toString().padStart(TOKEN_DIGITS, "0"),
       get signal() {
-        return lock.signal;
+        // Reading the lock's own signal checks its lease.
+        const own = lock.signal;
+        return (signal ??= AbortSignal.any([own, ending]));
       },
       get isHeld() {
-        return lock.isHeld;
+        return lock.isHeld && !ending.aborted;
       },
       release,
       [Symbol.asyncDispose]: release,

@@ -77,7 +77,7 @@ export async function openObjects(
   if (options.limitBytes !== undefined) scope.checkWritable();
   const stores = await scope.call(() =>
     openStores(
-      scope.shared.lasting,
+      scope.volume,
       name,
       scope.isReadOnly || isInMigration() ? { ...options, create: false } : options,
       (work) => (volume, membership) => scope.shared.withRoom(volume, 0, () => work(volume, membership)),

@@ -116,7 +116,7 @@ export async function openLastingDataset(
     const handle = new Handle(() => {
       const shared = SharedVolume.takeEqual(found, member);
       shared.events.on("lost", listener);
-      return { shared, listener, dataset: shared.lasting.derive(openPlain) };
+      return { shared, listener, dataset: shared.tenure.derive(openPlain) };
     });
     try {
       await handle.open(signal);
@@ -165,6 +165,7 @@ class Handle implements LastingDataset {
   }
 
   async open(signal: AbortSignal | undefined): Promise<void> {
+    await this.#share.shared.backup.open(undefined, signal);
     this.#identity = await this.#share.dataset.repeat(
       async (dataset) => ({ id: dataset.id, name: dataset.name }),
       signal,

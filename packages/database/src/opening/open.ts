@@ -1,6 +1,5 @@
 /* The entry point for most programs: a database that creates itself, grows and rejoins automatically. */
 import { hasCode, optionsOf } from "@holdfast/environment/internal";
-import { queueMicrotask } from "@holdfast/environment/real-time";
 import {
   capPathOf,
   FIRST_SIZE_BYTES,
@@ -127,13 +126,12 @@ async function openFound<T>(
     if (shared.lasting.now?.value.isReadOnly === true)
       await shared.lasting.repeat((volume) => volume.member.statfs(), signal);
     if (!found.isNew) await refuseUnfinished(shared, signal);
-    const main = await openItems(scope, MAIN, options);
-    const wanted = backup?.backupOf(found.url, () => queueMicrotask(() => shared.events.emit("superseded")));
-    const outdated = wanted && (await shared.startBackup(wanted, signal));
+    const outdated = readOnly ? undefined : await shared.backup.open(backup, signal);
     if (outdated !== undefined) {
       await leaveOutdated(scope, { ...outdated, found, renewal, signal });
       return undefined;
     }
+    const main = await openItems(scope, MAIN, options);
     shared.isServing = true;
     return new Database(main, options.encoding);
   } catch (error) {

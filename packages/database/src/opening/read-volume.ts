@@ -9,5 +9,5 @@ export function readVolume<T>(
   signal: AbortSignal,
 ): Promise<T> {
   const scope = Database.scopeOf(db);
-  return scope.shared.lasting.repeat(read, signal, scope);
+  return scope.volume.repeat(read, signal, scope);
 }

@@ -1,12 +1,11 @@
 /* The one membership that all handles of this thread on one location share. */
 import { EventEmitter } from "node:events";
 import { isDeepStrictEqual } from "node:util";
-import type { ContinuousBackup, Outdated } from "@holdfast/backup";
-import { defer, hasCode, Mutex, Semaphore, SILENT_LOGGER } from "@holdfast/environment/internal";
+import { hasCode, Mutex, Semaphore, SILENT_LOGGER } from "@holdfast/environment/internal";
 import { queueMicrotask } from "@holdfast/environment/real-time";
 import type { CallMeter } from "@holdfast/item-store/internal";
 import { type CloseOptions, Receipts } from "@holdfast/member";
-import { nodeClock } from "@holdfast/platform-node";
+import { nodeClock, processWarnings } from "@holdfast/platform-node/internal";
 import { type FormatState, PRESENT_FORMAT } from "@holdfast/values";
 import {
   CallTelemetry,
@@ -24,6 +23,8 @@ import {
   WatchedBodies,
   type Work,
 } from "@holdfast/volume-node/light";
+import { DatabaseBackup } from "../backup/database-backup.ts";
+import { Tenure } from "../backup/tenure.ts";
 import type { Instruments } from "../calls/call-reporter.ts";
 import { ExitWatch } from "./exit.ts";
 import { flushForOthers, flushIfMember } from "../handle/flush.ts";
@@ -39,9 +40,9 @@ import { VolumeFile } from "./volume-file.ts";
 export interface DatabaseEvents {
   /** This process was evicted. Its locks and ephemeral items have ended. */
   lost: [error: Error];
-  /** This process is a member again. Write its ephemeral items again now. */
+  /** This process is a member again, or its database has the address of the backup back. Write its ephemeral items again now. */
   rejoined: [];
-  /** Another database takes over the address of the backup, so this one takes no writes. */
+  /** Another database takes over the address of the backup, so this one ends. */
   superseded: [];
 }
 
@@ -60,7 +61,10 @@ const inUse: Set<SharedVolume> = new Set();
 /** A volume with the handles that use it. */
 export class SharedVolume implements Instruments {
   readonly found: FoundVolume;
+  /** The volume for handles that only read, and for the status. */
   readonly lasting: LastingVolume;
+  readonly tenure: Tenure;
+  readonly backup: DatabaseBackup;
   readonly events: EventEmitter<DatabaseEvents> = new EventEmitter<DatabaseEvents>().setMaxListeners(0);
   readonly member: MemberOptions;
   readonly receipts: Receipts = new Receipts();
@@ -83,8 +87,6 @@ export class SharedVolume implements Instruments {
   readonly #file: VolumeFile;
   readonly #thread: ServerThread = new ServerThread();
   #growth: Growth | undefined;
-  #backup: ContinuousBackup | undefined;
-  readonly #starting: Mutex = new Mutex();
   #isOfOpen = false;
   /** The highest level of access (reading, membership or writing) that any handle has needed. It is never lowered. */
   #need: Need = "reading";
@@ -138,15 +140,18 @@ export class SharedVolume implements Instruments {
           return this.#growth?.open(url, own, plan) ?? openByPlan(url, own, plan);
         };
         try {
-          return await restOrJoin({ url, options, need: () => this.#need, hasJoined: this.#hasJoined, join });
+          const need = (): Need => this.#need;
+          return await this.#followed(
+            await restOrJoin({ url, options, need, hasJoined: this.#hasJoined, join }),
+            opening.signal,
+          );
         } catch (error) {
           const isOther = opening.fsid !== undefined && hasCode(error, "ERR_HOLDFAST_VOLUME_FSID");
           throw isOther ? this.#file.overwritten() : error;
         }
       },
       close: async (membership, options) => {
-        if (this.#backup !== undefined) await this.#backup.sendRest("leaves", options?.signal);
-        this.#backup?.stop();
+        await this.backup.sendRest("leaves", options?.signal);
         await membership.close(options);
       },
       receipts,
@@ -162,7 +167,7 @@ export class SharedVolume implements Instruments {
       },
       onJoined: (membership) => {
         const { volume } = membership;
-        membership.beforeWrite = this.#whenCertain;
+        membership.beforeWrite = this.backup.whenCertain;
         this.#format = volume.member;
         this.telemetry ??=
           api && new CallTelemetry(api, { label: volume.member.label, fsid: volume.member.fsid });
@@ -171,9 +176,7 @@ export class SharedVolume implements Instruments {
         this.meter.delegate();
         if (this.#hasJoined) queueMicrotask(() => this.events.emit("rejoined"));
         this.#hasJoined = true;
-        // The new membership offers itself as the backup's sender. That fails only if the membership has already ended,
-        // so the error is ignored.
-        void Promise.allSettled([this.#backup?.start(volume)]);
+        this.backup.joined(volume);
         if (this.#hasRelaxed) volume.joined().monitoring.noteRelaxed();
         else this.#exit.flushAtExit(this.#file, "strict");
         // A process that has joined once always rejoins, even if it only reads. Its open scans can resume under a new
@@ -181,7 +184,27 @@ export class SharedVolume implements Instruments {
         this.needMembership();
       },
     });
-    this.#exit = new ExitWatch(this.lasting);
+    const { lasting } = this;
+    this.tenure = new Tenure(lasting, (event) => queueMicrotask(() => this.events.emit(event)));
+    this.backup = new DatabaseBackup({
+      found,
+      lasting,
+      tenure: this.tenure,
+      log: member.log ?? processWarnings,
+    });
+    this.#exit = new ExitWatch(lasting);
+  }
+
+  /** A member that may write takes no call before it knows whether its database has ended. */
+  async #followed(volume: VolumePort, signal: AbortSignal): Promise<VolumePort> {
+    try {
+      if (this.#need === "writing" && !volume.isReadOnly) await this.backup.follow(volume, signal);
+      return volume;
+    } catch (error) {
+      // The first error is the cause.
+      await Promise.allSettled([volume.close()]);
+      throw error;
+    }
   }
 
   /**
@@ -266,36 +289,6 @@ export class SharedVolume implements Instruments {
     if (volume?.isReadOnly === false) volume.joined().monitoring.noteRelaxed();
   }
 
-  /**
-   * Gets the address, and lets this and each later membership send a continuous backup. The first handle's settings count.
-   *
-   * @throws TypeError for a second address.
-   */
-  startBackup(wanted: ContinuousBackup, signal: AbortSignal | undefined): Promise<Outdated | undefined> {
-    return this.#starting.run(async () => {
-      const { address } = (this.#backup ?? wanted).bucket;
-      if (address !== wanted.bucket.address)
-        throw new TypeError(
-          `this process already backs the database up to ${address}: a database has one address`,
-        );
-      if (this.#backup !== undefined) return undefined;
-      using _ = defer(() => {
-        if (this.#backup === undefined) wanted.stop();
-      });
-      const outdated = await this.lasting.repeat(
-        (volume) => wanted.begin(volume, signal, this.found.isNew),
-        signal,
-      );
-      if (outdated !== undefined) return outdated;
-      this.#backup = wanted;
-      await this.lasting.repeat((volume) => wanted.start(volume), signal);
-      return undefined;
-    });
-  }
-
-  /** Undefined unless a write must wait until the database knows that it still owns the address of its backup. */
-  readonly #whenCertain = (): Promise<void> | undefined => this.#backup?.whenCertain();
-
   /** The size that the volume has, or may grow to. */
   async capacityBytes(): Promise<number> {
     if (this.#growth !== undefined) return this.#growth.maxSizeBytes;
@@ -331,8 +324,7 @@ export class SharedVolume implements Instruments {
         await (this.#hasRelaxed ? flushIfMember : flushForOthers)(now, options?.signal).finally(
           this.lasting.hold(),
         );
-      if (this.#handlesCount > 1 && this.#backup !== undefined)
-        await this.#backup.sendRest("stays", options?.signal);
+      if (this.#handlesCount > 1) await this.backup.sendRest("stays", options?.signal);
     } finally {
       await this.#countDown(options);
     }
@@ -349,7 +341,7 @@ export class SharedVolume implements Instruments {
       // The server's thread is closed explicitly, because it is still running if the last membership was lost and not
       // closed in order.
       await this.#thread.close(options?.signal);
-      this.#backup?.bucket.close();
+      this.backup.close();
       this.#exit.close();
       this.found.free?.();
     }

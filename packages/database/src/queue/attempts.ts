@@ -52,6 +52,8 @@ interface Attempt<Data> {
   state: "taken" | "begun" | "ended";
   /** Created lazily, because an AbortController costs more than the rest of a short job. */
   aborter: AbortController | undefined;
+  /** True once the handler has looked at its signal. */
+  hasLooked: boolean;
   cancelTimeout: Cancel | undefined;
   /** The job object that was passed to the handler. */
   given: ActiveJob<Data> | undefined;
@@ -172,6 +174,7 @@ export class Attempts<Data> {
         text: job.text,
         state: "taken",
         aborter: undefined,
+        hasLooked: false,
         cancelTimeout: undefined,
         given: undefined,
         updating: undefined,
@@ -192,6 +195,12 @@ export class Attempts<Data> {
       this.#ended.push(this.#finished(attempt, { type: "given-back", hasBegun: attempt.state === "begun" }));
       this.#drop(key, "the worker has closed without waiting for the job");
     }
+  }
+
+  /** Aborts the signals of the running handlers. The result of one that never looks at its signal still counts. */
+  interrupt(reason: unknown): void {
+    this.giveBack("unbegun");
+    for (const attempt of this.#running.values()) abort(attempt, reason);
   }
 
   /** Forgets all jobs, because their queue is gone. */
@@ -252,13 +261,20 @@ export class Attempts<Data> {
         attempt.job,
         { text: attempt.text, values },
         {
-          signal: () => (attempt.aborter ??= new AbortController()).signal,
+          signal: () => {
+            attempt.hasLooked = true;
+            return (attempt.aborter ??= new AbortController()).signal;
+          },
           report: (progress) => this.#noteProgress(attempt, progress),
           store: (data) => (attempt.updating ??= new Mutex()).run(() => this.#store(attempt, data)),
         },
       );
       value = await handler(attempt.given);
-      outcome = { type: "done", result: attempt.job.keepsResult && resultTextOf(value, values) };
+      // A handler may return because of its signal, with its work undone.
+      outcome =
+        attempt.hasLooked && attempt.aborter?.signal.aborted === true
+          ? { type: "given-back", hasBegun: true }
+          : { type: "done", result: attempt.job.keepsResult && resultTextOf(value, values) };
     } catch (error) {
       [outcome, value] = [this.#outcomeOf(attempt.job, error), error];
     }
@@ -324,6 +340,6 @@ export class Attempts<Data> {
   }
 }
 
-function abort<Data>(attempt: Attempt<Data>, reason: DOMException): void {
+function abort<Data>(attempt: Attempt<Data>, reason: unknown): void {
   (attempt.aborter ??= new AbortController()).abort(reason);
 }

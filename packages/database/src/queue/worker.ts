@@ -23,6 +23,7 @@ import {
   type StepRequest,
 } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
+import type { Tenure } from "../backup/tenure.ts";
 import { replacePredecessor } from "../handle/replacing.ts";
 import type { ItemsParts } from "../transactions/transaction-types.ts";
 import { Alarm, DUE_WAIT_MS_MAX } from "./alarm.ts";
@@ -86,7 +87,7 @@ const UNWATCHED_MS = 250;
 /** The minimum interval at which an idle worker deletes expired jobs. Until then they are already invisible to calls. */
 const TRIM_EVERY_MS = 1000;
 
-/** The interval at which a worker checks whether its destroyed queue exists again. */
+/** The interval at which a worker checks whether its destroyed queue exists again, or its database goes on. */
 const REOPEN_EVERY_MS = 500;
 
 const DESTROYED = "ERR_HOLDFAST_DATASET_DESTROYED";
@@ -107,6 +108,9 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
   readonly #ticker: Ticker;
   readonly #isolation: Isolation;
   readonly #waker: Waker;
+  readonly #tenure: Tenure;
+  /** Rings when the worker has no job, and no step that may have taken one. */
+  readonly #emptied: Alarm = new Alarm();
   readonly #ending: AbortController = new AbortController();
   readonly #ended: Promise<void>;
   readonly #rules: NamedRules | undefined;
@@ -137,6 +141,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     const { signal } = this.#ending;
     const queue = new WorkedQueue(parts);
     this.#queue = queue;
+    this.#tenure = scope.shared.tenure;
     this.#concurrency = concurrency;
     this.#rules = options.rules;
     this.#announcer = new Announcer(queue.name, scope.shutdown.listeners, options.onError);
@@ -152,7 +157,8 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
       onChange: () => this.#changed(),
       onBegin: () => this.#isStartAwaited && this.#outdate(),
       isInterruption: (thrown) =>
-        this.#state !== "working" && (scope.shutdown.hasInterrupted || comesFromClose(thrown)),
+        this.#tenure.signal.aborted ||
+        (this.#state !== "working" && (scope.shutdown.hasInterrupted || comesFromClose(thrown))),
       onProgress: this.#alarm.ring,
     });
     this.#presence = Presence.join(scope.shared);
@@ -186,6 +192,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
         close: (impatience) => this.close({ signal: impatience }),
         hasJob: (job) => job.queue === queue.name && this.#attempts.has(job.id),
       }),
+      this.#tenure.onEnding((timeIsUp) => this.#finishJobs(timeIsUp)),
       onAbort(options.signal, stop),
       replacePredecessor(scope, { role: ["worker", identity.name], name: options.replaces, stop }),
     ];
@@ -225,8 +232,14 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     return !this.#isTaking && this.#attempts.placesCount === 0;
   }
 
+  /** True if the worker is closing, and waits for no handler. */
+  get #isIdle(): boolean {
+    return this.#state === "giving-back" || (this.#state === "closing" && this.#isQuiet);
+  }
+
   get #freeCount(): number {
-    return this.#state === "working" && !this.#isEarly ? this.#concurrency - this.#attempts.placesCount : 0;
+    const isTaking = this.#state === "working" && !this.#isEarly && !this.#tenure.signal.aborted;
+    return isTaking ? this.#concurrency - this.#attempts.placesCount : 0;
   }
 
   /** A closing worker still needs to learn that one of its jobs was cancelled. */
@@ -237,6 +250,20 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
   #stop(state: "closing" | "giving-back"): void {
     if (this.#state !== "giving-back") this.#state = state;
     this.#alarm.ring();
+  }
+
+  /** Aborts the running jobs, and returns those to the queue that have not ended in time. The worker goes on with the next tenure. */
+  async #finishJobs(timeIsUp: AbortSignal): Promise<void> {
+    const [{ reason }, emptied] = [this.#tenure.signal, this.#emptied.next()];
+    this.#attempts.interrupt(reason);
+    this.#alarm.ring();
+    // The wait fails only if the worker ends first.
+    void Promise.allSettled([this.#tenure.outlast(reason, this.#ending.signal).then(() => this.#outdate())]);
+    const cancel = onAbort(timeIsUp, () => {
+      this.#attempts.giveBack();
+      this.#alarm.ring();
+    });
+    await emptied.finally(cancel);
   }
 
   #outdate(): void {
@@ -274,6 +301,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
       unwatch();
       this.#ending.abort();
       this.#attempts.giveBack();
+      this.#emptied.ring();
       this.#isolation.leave();
       await helpers;
       this.#announcer.close();
@@ -291,7 +319,10 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
       } catch (error) {
         if (signal.aborted) return;
         this.#outdate();
-        if (hasCode(error, DESTROYED)) {
+        // A database that has ended takes no outcomes, and its successor runs those jobs again.
+        const hasEnded = hasCode(error, "ERR_HOLDFAST_SUPERSEDED");
+        if (hasEnded && this.#isIdle) return this.#ending.abort();
+        if (hasEnded || hasCode(error, DESTROYED)) {
           // The next step handles the destroyed queue.
           await Promise.allSettled([sleep(nodeClock, REOPEN_EVERY_MS, signal)]);
           continue;
@@ -326,8 +357,9 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
       this.#abandon(error as Error);
     }
     this.#reviewIsolation();
-    const isIdle = this.#state === "giving-back" || (this.#state === "closing" && this.#isQuiet);
-    if (isIdle && !this.#attempts.hasJobs) this.#ending.abort();
+    if (this.#attempts.hasJobs) return;
+    this.#emptied.ring();
+    if (this.#isIdle) this.#ending.abort();
   }
 
   /** Forgets a queue that was destroyed. */
@@ -411,7 +443,7 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     if (sent !== wish.ended) this.#reportUnkept(finished, sent);
     this.#attempts.start(taken);
     this.#permit.renew(reply.isStartAwaited && { sentAtMs, beginWithinMs });
-    if (reply.isStartRefused === true) this.#attempts.giveBack("unbegun");
+    if (reply.isStartRefused === true || this.#tenure.signal.aborted) this.#attempts.giveBack("unbegun");
     this.#leaseMonitor.see(reply.others);
     this.#plan(reply);
     if (!wasShipped) this.#staleAtMs = Math.min(this.#staleAtMs, nodeClock.now() + UNWATCHED_MS);

@@ -14,7 +14,7 @@ import { timeOptions } from "@holdfast/workplace/times";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { openHere } from "../stage.ts";
 import { CONFLICT, moveClock, send } from "./later.ts";
-import { answering, backedUp, onPut, setTimes } from "./stage.ts";
+import { answering, backedUp, onPut, setTimes, unbind } from "./stage.ts";
 
 type Stage = Awaited<ReturnType<typeof backedUp>>;
 
@@ -97,6 +97,7 @@ test("a laptop is refused after a rolling restart to a process with a longer int
 test("a deploy that is still restoring answers, so a laptop does not take its address", async () => {
   const { db, address, reopen } = await answering();
   await db.close();
+  await unbind(address);
   const access = {
     bucket: await openBucket(address),
     signal: new AbortController().signal,

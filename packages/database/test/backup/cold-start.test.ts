@@ -6,7 +6,7 @@ import { newFolder } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { createInTurn } from "../../src/opening/creation-turn.ts";
 import { openHere } from "../stage.ts";
-import { backedUp } from "./stage.ts";
+import { backedUp, unbind } from "./stage.ts";
 
 /** A folder with a draft that was last modified long ago. */
 async function withSilentDraft(name: string) {
@@ -25,6 +25,7 @@ test("with create: false, openings that start together restore once, and own the
   await db.close();
   const [folder, before] = [await newFolder(), await files("claims")];
   const start = () => openHere(folder, { backup: address, create: false });
+  await unbind(address);
 
   const [heir] = await Promise.all([start(), start(), start(), start()]);
 

@@ -51,8 +51,8 @@ async function probesOf(db: Database): Promise<() => Promise<number[]>> {
     Promise.all(["/readyz", "/healthz"].map(async (path) => (await fetch(new URL(path, site.url))).status));
 }
 
-test("after a hand-over, the new container has all unsent writes, and the old one reads but refuses each kind of write", async () => {
-  const { db, reopen } = await answering();
+test("after a hand-over, the new container has all unsent writes, and the old one refuses each kind of write", async () => {
+  const { db, folder, reopen } = await answering();
   await fill(db);
   const writes = new Map<string, Write>();
   for (const [name, prepare] of Object.entries(WRITES)) writes.set(name, await prepare(db));
@@ -61,11 +61,12 @@ test("after a hand-over, the new container has all unsent writes, and the old on
 
   for (const [name, write] of writes)
     expect([name, await write().catch((error: unknown) => error)]).toMatchObject([name, SUPERSEDED]);
-  for (const each of [db, fresh]) {
+  const reader = await openHere(folder, { readOnly: true, volume: { log: SILENT_LOGGER } });
+  for (const each of [reader, fresh]) {
     expect(await each.getMany(["old", "new"])).toEqual([1, undefined]);
     expect(await all((await each.objects("files")).list())).toMatchObject([{ name: "old", size: 4 }]);
   }
-  expect(await fresh.datasets()).toEqual(await db.datasets());
+  expect(await fresh.datasets()).toEqual(await reader.datasets());
 });
 
 /** Hands the address over, and lets the owner write between the newcomer's draft and its question. */
@@ -130,7 +131,9 @@ test("an object and a dataset that follow the draft of a hand-over are in the ne
     await (await stage.db.dataset("new")).put("a", 1);
   });
 
-  expect(await contentOf(fresh)).toEqual(await contentOf(stage.db));
+  expect(await contentOf(fresh)).toEqual(
+    await contentOf(await openHere(stage.folder, { readOnly: true, volume: { log: SILENT_LOGGER } })),
+  );
 });
 
 test("a deploy whose restore fails does not stop the old container", async () => {
@@ -168,7 +171,7 @@ test("the old container takes writes and jobs again after a deploy that has fail
   const onError = vi.fn<(error: unknown) => void>();
   queue.work(run, { onError });
   await expect.poll(probes).toEqual([503, 200]);
-  expect([run.mock.calls, await queue.counts()]).toMatchObject([[], { waiting: 1 }]);
+  expect(run).not.toHaveBeenCalled();
 
   await failed.close();
 
@@ -176,6 +179,7 @@ test("the old container takes writes and jobs again after a deploy that has fail
   await expect.poll(() => run).toHaveBeenCalledTimes(1);
   await send(db, "order");
   expect([await (await restored()).get("order"), (await db.status()).problems]).toEqual([true, []]);
+  expect(onError).not.toHaveBeenCalled();
 });
 
 test("the old container takes writes again if the new one dies between its question and its claim", async () => {
@@ -198,17 +202,16 @@ test("the old container takes writes again if the new one dies between its quest
   expect(await (await restored()).getMany(["early", "order"])).toEqual([undefined, true]);
 });
 
-test("an old container that restarts during an outage of the bucket reads, but takes no writes", async () => {
-  const { db, address, reopen } = await answering();
+test("an old container that restarts during an outage of the bucket has ended, and can still be read", async () => {
+  const { db, folder, address, reopen } = await answering();
   await db.put("first", true);
   await reopen(await newFolder(), HAND_OVER);
   await db.close();
   await rename(address, `${address}-away`);
 
-  const again = await reopen();
+  await expect(reopen()).rejects.toMatchObject(SUPERSEDED);
 
-  expect(await again.get("first")).toBe(true);
-  await expect(again.put("late", true)).rejects.toMatchObject(SUPERSEDED);
+  expect(await (await openHere(folder, { readOnly: true })).get("first")).toBe(true);
 });
 
 test("the old container closes after a hand-over, also with ephemeral items, a lock and workers", async () => {
@@ -280,12 +283,12 @@ test("an owner that was cut off stops at its next step, and a restore names the 
   expect(warnings).toContain("backup.copy-left-out");
 });
 
-test("a database that has handed over takes no writes when it is opened without the option", async () => {
+test("a database that has handed over does not open without the option", async () => {
   const { db, folder, reopen } = await answering();
   await reopen(await newFolder(), HAND_OVER);
   await db.close();
 
-  await expect((await openHere(folder)).put("late", true)).rejects.toMatchObject(SUPERSEDED);
+  await expect(openHere(folder)).rejects.toMatchObject(SUPERSEDED);
 });
 
 test.each(Object.entries(WRITES))(

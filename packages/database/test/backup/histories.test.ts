@@ -7,7 +7,7 @@ import { newFolder, Program } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import type { Database } from "../../src/index.ts";
 import { openHere } from "../stage.ts";
-import { backedUp, contentOf } from "./stage.ts";
+import { backedUp, contentOf, unbind } from "./stage.ts";
 
 async function sendCounts(db: Database, last: number): Promise<void> {
   for (let count = 1; count <= last; count += 1) {
@@ -110,6 +110,7 @@ test("a restored database does not forget how long its moments are kept", async 
   await db.close();
   const folder = await newFolder();
   const options = { backup: { address, everyMs: 86_400_000, closeTimeoutMs: Infinity } };
+  await unbind(address);
 
   const restored = await openHere(folder, options);
   await restored.flushBackup();

@@ -7,8 +7,8 @@ import { keepFileCallsInPool, newFolder, Program } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { Database } from "../../src/index.ts";
 import { openHere } from "../stage.ts";
-import { CONFLICT, send } from "./later.ts";
-import { backedUp } from "./stage.ts";
+import { CONFLICT, send, SUPERSEDED } from "./later.ts";
+import { backedUp, unbind } from "./stage.ts";
 
 test.each(["its own", "sent earlier", "inherited"])(
   "a flushed pause is not lost to a session of the old container, if it is %s",
@@ -37,7 +37,7 @@ test("a flush without changes keeps an inherited write from an earlier deploy th
 
   await fresh.flushBackup();
 
-  await expect(send(earlier, "order")).rejects.toThrow("only with --history");
+  await expect(send(earlier, "order")).rejects.toThrow("a restore does not give this one");
   expect(await (await restored()).getMany(["visit", "order"])).toEqual([true, undefined]);
 });
 
@@ -46,13 +46,15 @@ async function behind(use: (pod: Database) => Promise<unknown> = async () => {})
   const [stage, folder] = [await backedUp(), await newFolder()];
   await stage.db.close();
   await (await stage.reopen(folder)).close();
-  const pod = await openHere(folder);
+  // A process with this option sends nothing.
+  const apart = { backup: { address: stage.address, restoreOnly: true }, volume: { log: SILENT_LOGGER } };
+  const pod = await openHere(folder, apart);
   await use(pod);
   await pod.close();
   const old = await stage.reopen();
   await send(old, "order");
   await old.close();
-  return { stage, folder, restart: () => stage.reopen(folder, { handOver: true }) };
+  return { stage, folder, apart, restart: () => stage.reopen(folder, { handOver: true }) };
 }
 
 const LACKS = { ...CONFLICT, name: "BackupError", message: expect.stringContaining("lacks changes") };
@@ -68,16 +70,17 @@ test("a pod that restarts on its disk with handOver does not serve the state of 
   expect((await readdir(folder)).filter((name) => /draft|outdated/.test(name))).toEqual([]);
 });
 
-test("a stale folder is refused at each start, and opens for reading, as a copy and without the option", async () => {
+test("a stale folder is refused at each start, also without the option, and opens for reading or as a copy", async () => {
   const { stage, folder } = await behind();
 
   for (let count = 0; count < 2; count += 1) await expect(stage.reopen(folder)).rejects.toMatchObject(LACKS);
 
-  for (const options of [{ readOnly: true }, { backup: { address: stage.address, restoreOnly: true } }, {}]) {
+  for (const options of [{ readOnly: true }, { backup: { address: stage.address, restoreOnly: true } }]) {
     const db = await openHere(folder, options);
     expect(await db.count()).toBe(0);
     await db.close();
   }
+  await expect(openHere(folder)).rejects.toMatchObject(SUPERSEDED);
 });
 
 test.each<[string, (pod: Database) => Promise<unknown>, (pod: Database) => Promise<unknown>]>([
@@ -93,7 +96,7 @@ test.each<[string, (pod: Database) => Promise<unknown>, (pod: Database) => Promi
 
   for (let count = 0; count < 2; count += 1) await expect(restart()).rejects.toMatchObject(LACKS);
 
-  expect(await read(await openHere(folder))).toBeTruthy();
+  expect(await read(await openHere(folder, { readOnly: true }))).toBeTruthy();
 });
 
 test("an unsent write is not taken for no data after the address has moved", async () => {
@@ -103,7 +106,7 @@ test("an unsent write is not taken for no data after the address has moved", asy
 
   await expect(stage.reopen(folder, { address, handOver: true })).rejects.toMatchObject(LACKS);
 
-  expect(await (await openHere(folder)).get("own")).toBe(true);
+  expect(await (await openHere(folder, { readOnly: true })).get("own")).toBe(true);
 });
 
 test("a folder whose last writes are only in a branch is not restored again", async () => {
@@ -115,7 +118,7 @@ test("a folder whose last writes are only in a branch is not restored again", as
 
   await expect(reopen(folder, { handOver: true })).rejects.toMatchObject(LACKS);
 
-  expect(await (await openHere(folder)).get("own")).toBe(true);
+  expect(await (await openHere(folder, { readOnly: true })).get("own")).toBe(true);
 });
 
 test("a folder that was only read keeps its data after another database has used its emptied address", async () => {
@@ -133,7 +136,7 @@ test("a folder that was only read keeps its data after another database has used
 
   await expect(reopen(folder, { handOver: true })).rejects.toMatchObject(CONFLICT);
 
-  expect(await (await openHere(folder)).get("only copy")).toBe(true);
+  expect(await (await openHere(folder, { readOnly: true })).get("only copy")).toBe(true);
 });
 
 test("an outdated folder is not lost if its restore fails", async () => {
@@ -143,7 +146,7 @@ test("an outdated folder is not lost if its restore fails", async () => {
 
   await expect(restart()).rejects.toMatchObject({ code: "ERR_HOLDFAST_BACKUP_DAMAGED" });
 
-  await openHere(folder, { create: false });
+  await expect(openHere(folder, { create: false })).rejects.toMatchObject(SUPERSEDED);
   expect(await stat(join(folder, "volume.hf"))).toMatchObject({ ino });
 });
 
@@ -166,8 +169,8 @@ test("on a disk with room for one copy, each start names the outdated file, and 
 });
 
 test("a folder that a handle has open is not restored again", async () => {
-  const { folder, restart } = await behind();
-  const first = await openHere(folder, { volume: { log: SILENT_LOGGER } });
+  const { folder, apart, restart } = await behind();
+  const first = await openHere(folder, apart);
 
   await expect(restart()).rejects.toMatchObject(LACKS);
 
@@ -176,16 +179,16 @@ test("a folder that a handle has open is not restored again", async () => {
 });
 
 test("a folder that another process has open is not restored again", { tags: "long" }, async () => {
-  const { folder, restart } = await behind();
+  const { folder, apart, restart } = await behind();
   const other = new Program(
     folder,
-    `const db = await open(folder); console.log("open"); await db.watch().next(); console.log("seen");`,
+    `const db = await open(folder, { backup: ${JSON.stringify(apart.backup)} }); console.log("open"); await db.watch().next(); console.log("seen");`,
   );
   await other.line();
 
   await expect(restart()).rejects.toMatchObject(LACKS);
 
-  const pod = await openHere(folder);
+  const pod = await openHere(folder, apart);
   await pod.put("own", true);
   expect([await pod.get("order"), await other.line()]).toEqual([undefined, "seen"]);
 });
@@ -214,6 +217,7 @@ test(
     const address = `${first}-copies/`;
     const text = `await open(folder, { backup: ${JSON.stringify(address)} }); process.kill(process.pid, "SIGKILL");`;
     await new Program(first, text).exit();
+    await unbind(address);
 
     const db = await openHere(second, { backup: address, create: false, volume: { log: SILENT_LOGGER } });
 

@@ -10,7 +10,7 @@ import { newFolder } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { Database } from "../../src/index.ts";
 import { openHere } from "../stage.ts";
-import { answering, backedUp } from "./stage.ts";
+import { answering, backedUp, unbind } from "./stage.ts";
 
 const PRUNING = { keepMs: 0, closeTimeoutMs: Infinity };
 
@@ -192,6 +192,7 @@ test("an idle database keeps trying to get its address back after an outage", as
 test("a failed deploy with another keepMs sends no step, which would make the former folder outdated", async () => {
   const { db, address, files } = await backedUp({ keepMs: 1e6 });
   await db.close();
+  await unbind(address);
   const failed = await openHere(await newFolder(), { backup: { address, keepMs: 9e9 } });
 
   await failed.flushBackup();

@@ -1,5 +1,5 @@
 /* A database with a folder as its bucket. */
-import { readdir } from "node:fs/promises";
+import { readdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join, sep } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { type Bucket, openBucket, TIMES, withMoment } from "@holdfast/backup/internal";
@@ -32,12 +32,14 @@ export async function backedUp(settings: Partial<ContinuousBackupOptions> = {}, 
   const address = join(dirname(folder), "copies");
   const warnings: string[] = [];
   const log = { ...SILENT_LOGGER, warn: (facts: object) => void warnings.push(Reflect.get(facts, "event")) };
-  const reopen = (location = folder, more: Partial<ContinuousBackupOptions> = {}) =>
-    openHere(location, {
+  const reopen = async (location = folder, more: Partial<ContinuousBackupOptions> = {}) => {
+    await unbind(address);
+    return await openHere(location, {
       backup: { address, everyMs: NEVER_MS, ...settings, ...more },
       volume: { log },
       ...options,
     });
+  };
   const accessTo = async () => ({
     bucket: await openBucket(address),
     signal: new AbortController().signal,
@@ -75,6 +77,15 @@ export async function backedUp(settings: Partial<ContinuousBackupOptions> = {}, 
       return await openHere(target, { create: false });
     },
   };
+}
+
+/** Containers have their databases at one path, which the folders of a test cannot. So this lets any folder follow the present claims. */
+export async function unbind(address: string): Promise<void> {
+  for (const path of await filesBelow(join(address, "claims"))) {
+    const text = (await unlessCode(readFile(path, "utf8"), "ENOENT")) ?? "";
+    if (text.includes("bound: yes"))
+      await writeFile(path, text.replace("bound: yes", "bound: not"), { flag: "r+" });
+  }
 }
 
 /** All items, and the objects of the store "files". */

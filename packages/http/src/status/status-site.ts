@@ -77,7 +77,7 @@ const READY_WAIT_MS = 900;
 /** The most requests that may wait for the server at the same time. */
 const WAITING_MAX = 256;
 
-const SUPERSEDED = "Another database has taken over the backup, so this one takes no writes.";
+const SUPERSEDED = "Another database has taken over the backup, so this one has ended.";
 const REPLACED = "Another database has changed the backup and has ended, so this one must be started anew.";
 const ENDED = "This process is no longer a member of the volume.";
 

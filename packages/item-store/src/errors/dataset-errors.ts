@@ -40,7 +40,7 @@ export class DatasetReadOnlyError extends HoldfastError<
   }
 }
 
-/** The database does not own the address of its backup any more, so no restore would have a write. The call wrote nothing. */
+/** The database does not own the address of its backup any more, so it has ended. The call wrote nothing. */
 export class SupersededError extends HoldfastError<"ERR_HOLDFAST_SUPERSEDED", Record<string, never>> {
   static override readonly name: string = "SupersededError";
 
@@ -48,7 +48,7 @@ export class SupersededError extends HoldfastError<"ERR_HOLDFAST_SUPERSEDED", Re
     super(
       "ERR_HOLDFAST_SUPERSEDED",
       "conflict",
-      'this database takes no writes, because another database takes over the address of its backup: write to that one. If this one is to go on, run "holdfast backup" on it with --take-over or --forget',
+      'this database has ended, because another database takes over the address of its backup: call that one. To look at this one, pass readOnly. If it is to go on, run "holdfast backup" on it with --take-over or --forget',
       {},
     );
   }

@@ -2,6 +2,8 @@
 import { type Cancel, cancellable } from "@holdfast/environment/internal";
 import {
   BackupCommand,
+  type BackupHome,
+  BackupNotice,
   BackupOffer,
   BackupOutcome,
   type BackupRecord,
@@ -10,6 +12,7 @@ import {
   FlushBackupRequest,
   LookReply,
   LookRequest,
+  OperationRefusedError,
   Refusal,
   ReplaceStateRequest,
   RESERVED_PER_PAGE,
@@ -39,6 +42,8 @@ export class BackupLink {
   readonly #watchServer: (() => Cancel) | undefined;
   #stopWatching: Cancel | undefined;
   #sender: BackupSender | undefined;
+  #obey: ((notice: BackupNotice) => Promise<void>) | undefined;
+  #notice: BackupNotice = {};
 
   /**
    * @param watchServer - Given if the member sends no heartbeats while idle, and so would not notice a paused server.
@@ -52,19 +57,43 @@ export class BackupLink {
   /** Offers a sender to this and each later server, or withdraws it. */
   setSender(sender: BackupSender | undefined): void {
     this.#sender = sender;
-    this.meet();
+    this.#offer();
     this.#stopWatching?.();
     const isPeriodic = sender !== undefined && sender.offer.everyMs > 0;
     this.#stopWatching = isPeriodic ? this.#watchServer?.() : undefined;
   }
 
-  /**
-   * Tells a new server that this member can send the continuous backup. The answer is ignored: a missing offer shows in
-   * the status, and each flush of the backup repeats the offer.
-   */
+  /** Passes each change of the backup's state to `obey`, the present one before this call resolves. The server waits for `obey`, which must not reject. */
+  async follow(
+    obey: (notice: BackupNotice) => Promise<void>,
+    signal: AbortSignal | undefined,
+  ): Promise<void> {
+    this.#obey = obey;
+    try {
+      await this.server.request(BackupCommand.follow, BackupNotice.encode(this.#notice), signal);
+    } catch (error) {
+      // A server of an earlier release only refuses writes. Its successor is asked again.
+      if (!(error instanceof OperationRefusedError) || error.facts.refusal !== Refusal.unknownCommand)
+        throw error;
+    }
+  }
+
+  /** Tells a new server that this member follows the backup, and can send it. */
   meet(): void {
+    if (this.#obey !== undefined && this.server.failure === undefined)
+      this.server.call(BackupCommand.follow, BackupNotice.encode(this.#notice), () => {});
+    this.#offer();
+  }
+
+  /** The answer is ignored: a missing offer shows in the status, and each flush of the backup repeats the offer. */
+  #offer(): void {
     if (this.#sender !== undefined && this.server.failure === undefined)
       this.server.call(BackupCommand.offer, BackupOffer.encode(this.#sender.offer), () => {});
+  }
+
+  takeNotice(body: Uint8Array, respond: Respond): void {
+    this.#notice = BackupNotice.decode(body);
+    void Promise.resolve(this.#obey?.(this.#notice)).then(() => respond(0, EMPTY_BODY));
   }
 
   /** Handles the server's order to send the continuous backup's next changes, and answers with the outcome. */
@@ -90,14 +119,18 @@ export class BackupLink {
   }
 
   async record(signal: AbortSignal | undefined): Promise<BackupRecord | undefined> {
-    return StoredBackup.decode(await this.server.request(BackupCommand.read, EMPTY_BODY, signal)).record;
+    return (await this.stored(signal)).record;
+  }
+
+  async stored(signal: AbortSignal | undefined): Promise<StoredBackup> {
+    return StoredBackup.decode(await this.server.request(BackupCommand.read, EMPTY_BODY, signal));
   }
 
   /** Tells whether this sender is to look for questions now, and whether it has also had the last turn. */
   async look(
     everyMs: number,
     signal: AbortSignal,
-  ): Promise<StoredBackup & { readonly turn: "none" | "first" | "again" }> {
+  ): Promise<Pick<StoredBackup, "record"> & { readonly turn: "none" | "first" | "again" }> {
     const body = await this.server.request(
       BackupCommand.look,
       LookRequest.encode({ everyMs: Math.ceil(everyMs) }),
@@ -115,7 +148,7 @@ export class BackupLink {
     return BackupVerdict.decode(body).isSo;
   }
 
-  /** Tells the server that this member has withdrawn its sender. True if no other member has one. */
+  /** Tells the server that this member has withdrawn its sender. True if no other member has one, and no other program may write. */
   async withdraw(signal: AbortSignal | undefined): Promise<boolean> {
     const body = await this.server.request(BackupCommand.withdraw, EMPTY_BODY, signal);
     return BackupVerdict.decode(body).isSo;
@@ -141,10 +174,10 @@ export class BackupLink {
 
   /**
    * Makes the server forget the continuous backup's progress and bookmarks. The next sender starts from the sender
-   * state `state`, and sends everything.
+   * state `state`, and sends everything. Without `home`, only a process that is given an address sends.
    */
-  async reset(state: string | undefined, signal: AbortSignal | undefined): Promise<void> {
+  async reset(state: string | undefined, signal: AbortSignal | undefined, home?: BackupHome): Promise<void> {
     const record = state === undefined ? undefined : { target: "", everyMs: 0, cut: 0, state };
-    await this.server.request(BackupCommand.reset, StoredBackup.encode({ record }), signal);
+    await this.server.request(BackupCommand.reset, StoredBackup.encode({ record, home }), signal);
   }
 }

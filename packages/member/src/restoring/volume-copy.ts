@@ -12,6 +12,7 @@ import {
   receiveItems,
   sendItems,
 } from "@holdfast/volume-endpoint/internal";
+import type { StoredBackup } from "@holdfast/volume/internal";
 import type { Member } from "../wiring/member.ts";
 import type { BackupParts } from "../backup/backup-parts.ts";
 import { type FixedDataset, type VolumeContent, VolumeMoment } from "../backup/volume-moment.ts";
@@ -24,8 +25,8 @@ export interface CopySettings {
   readonly label: string;
   readonly votes: number;
   readonly tokenEpoch: bigint;
-  /** The state of the continuous backup, if there is one. */
-  readonly senderState: string | undefined;
+  /** The state of the continuous backup. */
+  readonly backup: StoredBackup;
 }
 
 interface History extends FixedDataset {
@@ -84,9 +85,9 @@ export class VolumeCopy {
     // The copy gets a later token epoch than the original, so that the tokens of named locks keep rising (K11).
     const nowMs = BigInt(content.datasets[0]?.snapshot.createdMs ?? 0);
     const tokenEpoch = epoch < nowMs ? nowMs : epoch + 1n;
-    const senderState = (await source.continuous.record(signal))?.state;
+    const backup = await source.continuous.stored(signal);
     return new VolumeCopy(
-      { label: member.label, votes, tokenEpoch, senderState },
+      { label: member.label, votes, tokenEpoch, backup },
       { moment, content, histories, signal },
     );
   }
@@ -115,8 +116,8 @@ export class VolumeCopy {
   async into(target: BackupParts<Member>, run: StepRunner): Promise<void> {
     await this.#copyObjects(target, run);
     for (const history of this.#histories) await this.#copyDataset(history, target, run);
-    const { senderState } = this.settings;
-    if (senderState !== undefined) await run(() => target.continuous.reset(senderState, this.#signal));
+    const { record, home } = this.settings.backup;
+    if (record !== undefined) await run(() => target.continuous.reset(record.state, this.#signal, home));
   }
 
   /**

@@ -337,6 +337,11 @@ export class Member {
     yield* writeBackup(await this.backupParts(), options);
   }
 
+  /** See `BackupLink.follow`. */
+  followBackup(...call: Parameters<BackupParts["continuous"]["follow"]>): Promise<void> {
+    return this.#parts.backup.follow(...call);
+  }
+
   /** Returns the internals that the code for writing and restoring backups needs. */
   async backupParts(): Promise<BackupParts<Member>> {
     const { directory, log, backup } = this.#parts;

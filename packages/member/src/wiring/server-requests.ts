@@ -72,6 +72,7 @@ export class ServerRequests {
     else if (command === ObjectCommand.reportPins) void this.#reportPins(respond);
     else if (isCutCommand(command)) answerCut({ link, store, notices }, { command, body }, respond);
     else if (command === BackupCommand.send) backup.answer(body, respond);
+    else if (command === BackupCommand.notice) backup.takeNotice(body, respond);
     else respond(Refusal.unknownCommand, EMPTY_BODY);
   }
 

@@ -1,8 +1,11 @@
 /* The server's part of a continuous backup: it collects the changes, orders a member to send them, and records the progress. */
 import { type Cancel, Mutex } from "@holdfast/environment";
+import { encodeJson } from "@holdfast/environment/internal";
 import {
   BackupCommand,
+  type BackupHome,
   BackupMoment,
+  BackupNotice,
   BackupOffer,
   BackupOutcome,
   type BackupProblem,
@@ -37,6 +40,8 @@ import { amendRecord, baseRemovals, commitEdits } from "./backup-bases.ts";
 import { BackupSchedule, type RoundResult } from "./backup-schedule.ts";
 import { lagOf } from "./backup-status.ts";
 import { reservations, resumption } from "./continuation.ts";
+import { Followers } from "./followers.ts";
+import { homeAfter } from "./home.ts";
 import { Moments, type TakenMoment } from "./moments.ts";
 import { type Sender, Senders } from "./senders.ts";
 import { UnsentChanges } from "./unsent-changes.ts";
@@ -54,7 +59,7 @@ export class ContinuousBackupService implements Service {
     [BackupCommand.written, (_rid, body) => this.#noteWrite(WriteNotice.decode(body))],
     [BackupCommand.offer, (rid, body) => this.#offer(rid, BackupOffer.decode(body))],
     [BackupCommand.flush, (rid, body) => this.#flush(rid, FlushBackupRequest.decode(body))],
-    [BackupCommand.read, async () => StoredBackup.encode({ record: await this.#readRecord() })],
+    [BackupCommand.read, () => this.#read()],
     [BackupCommand.reset, (_rid, body) => this.#reset(StoredBackup.decode(body))],
     [BackupCommand.begin, (_rid, body) => this.#begin(BeginMomentRequest.decode(body))],
     [BackupCommand.changes, (_rid, body) => this.#listChanges(ChangesRequest.decode(body))],
@@ -65,6 +70,7 @@ export class ContinuousBackupService implements Service {
     [BackupCommand.look, (rid, body) => this.#look(rid, LookRequest.decode(body))],
     [BackupCommand.replace, (_rid, body) => this.#replace(ReplaceStateRequest.decode(body))],
     [BackupCommand.withdraw, (rid) => this.#withdraw(rid)],
+    [BackupCommand.follow, (rid, body) => this.#follow(rid, BackupNotice.decode(body))],
     [BackupCommand.mayWrite, () => Promise.resolve(EMPTY_BODY)],
   ]);
   readonly pass: WriteStop["pass"] = (command, handle) => this.#stop.pass(command, handle);
@@ -74,6 +80,7 @@ export class ContinuousBackupService implements Service {
   readonly #writers: Writers;
   readonly #moments: Moments;
   readonly #senders: Senders;
+  readonly #followers: Followers;
   readonly #schedule: BackupSchedule;
   /**
    * Serializes access to the state that is being backed up and to the backup's record. A request of a member that was
@@ -88,11 +95,13 @@ export class ContinuousBackupService implements Service {
   #record: BackupRecord | undefined;
   /** The address of the record's target. */
   #address: string | undefined;
+  #home: BackupHome | undefined;
 
   constructor(context: ServiceContext) {
     this.#context = context;
     this.#writers = new Writers(context);
-    this.#stop = new WriteStop(context, this.#writers);
+    this.#followers = new Followers(context);
+    this.#stop = new WriteStop(context, this.#writers, this.#followers);
     this.#moments = new Moments(context, this.#writers, this.#unsent);
     this.#senders = new Senders(context);
     this.#schedule = new BackupSchedule(context, {
@@ -116,14 +125,14 @@ export class ContinuousBackupService implements Service {
   }
 
   memberGone(rid: bigint): void {
-    this.#senders.remove(rid);
     this.#sleepers.delete(rid);
-    this.#schedule.review();
+    this.#dismiss(rid);
   }
 
   memberRemoved(rid: bigint, how: Removal): void {
     this.#writers.removed(rid, how);
     this.memberGone(rid);
+    this.#followers.remove(rid);
     if (how === "left") return;
     // The member did not leave in order. It may have died after a write and before it told the server, so the backup
     // assumes that there are unsent writes.
@@ -132,7 +141,7 @@ export class ContinuousBackupService implements Service {
   }
 
   isWanted(rid: bigint): boolean {
-    return this.#writers.isAwaited(rid);
+    return this.#writers.isAwaited(rid) || this.#followers.isAwaited(rid);
   }
 
   backupStatus(): ContinuousBackupStatus | undefined {
@@ -153,6 +162,7 @@ export class ContinuousBackupService implements Service {
     this.#schedule.close();
     this.#cancelCommit?.();
     this.#senders.cancel();
+    this.#followers.close();
     this.#writers.close(error);
   }
 
@@ -160,7 +170,8 @@ export class ContinuousBackupService implements Service {
   async #load(trees: VolumeTrees): Promise<void> {
     const [{ backup }, unsent] = [trees.datasets, this.#unsent];
     this.#record = await backup.read();
-    this.#stop.set(stopIn(this.#record) !== undefined);
+    this.#setHome(await backup.home());
+    this.#stop.set(stopIn(this.#record));
     this.#address = this.#record && (await backup.addressOf(this.#record.target));
     this.#schedule.problem = this.#record && (await backup.failureOf(this.#record));
     unsent.noteUnknownWrites(trees.state.cut);
@@ -231,8 +242,49 @@ export class ContinuousBackupService implements Service {
   async #offer(rid: bigint, offer: BackupOffer): Promise<Uint8Array> {
     await this.#loaded;
     if (this.#context.roster.isPresent(rid)) this.#senders.add({ rid, offer });
+    this.#followers.setLeaving(rid, false);
     this.#schedule.review();
+    await this.#reviewHome();
     return EMPTY_BODY;
+  }
+
+  #dismiss(rid: bigint): void {
+    this.#senders.remove(rid);
+    this.#followers.setLeaving(rid, true);
+    this.#schedule.review();
+    this.#reviewHome().catch(this.#context.onFatal);
+  }
+
+  /** Records the places of the senders, and the address that a program has turned on. */
+  async #reviewHome(): Promise<void> {
+    const wanted = (): BackupHome | undefined => homeAfter(this.#home, this.#senders.offers);
+    if (encodeJson([wanted()]) === encodeJson([this.#home])) return this.#setHome(this.#home);
+    await this.#mutex.run(async () => {
+      // On a full volume, the running programs still learn of it.
+      const home = wanted();
+      await this.#tidy(() => this.#context.committer.mutate(({ datasets }) => datasets.backup.setHome(home)));
+      this.#setHome(home);
+    });
+  }
+
+  #setHome(home: BackupHome | undefined): void {
+    const isAttended = this.#senders.offers.some(
+      ({ wholeAddress, isHeir }) => wholeAddress !== undefined || isHeir === true,
+    );
+    this.#home = home;
+    this.#followers.announce({ home, isAttended: isAttended || undefined });
+  }
+
+  async #follow(rid: bigint, known: BackupNotice): Promise<Uint8Array> {
+    await this.#loaded;
+    if (this.#context.roster.isPresent(rid)) this.#followers.add(rid, known);
+    return EMPTY_BODY;
+  }
+
+  async #read(): Promise<Uint8Array> {
+    await this.#loaded;
+    const hasOnlyHeirs = this.#senders.offers.every(({ isHeir }) => isHeir === true);
+    return StoredBackup.encode({ record: await this.#readRecord(), home: this.#home, hasOnlyHeirs });
   }
 
   async #flush(rid: bigint, { offer, isOwnOnly, isForProgram }: FlushBackupRequest): Promise<Uint8Array> {
@@ -246,12 +298,20 @@ export class ContinuousBackupService implements Service {
    * Replaces the backup's record, and removes the backup's bookmarks. The record is written first, so an interruption
    * leaves only bookmarks that are ignored.
    */
-  #reset({ record }: StoredBackup): Promise<Uint8Array> {
+  #reset({ record, home }: StoredBackup): Promise<Uint8Array> {
     const { committer, compactor } = this.#context;
     return this.#mutex.run(async () => {
-      await committer.mutate(({ datasets }) => datasets.backup.write(record));
+      await committer.mutate(async ({ datasets }) => {
+        await datasets.backup.write(record);
+        await datasets.backup.setHome(home);
+      });
       this.#record = record;
-      this.#stop.set(stopIn(record) !== undefined);
+      // The heirs send no more once the backup is forgotten.
+      if (home === undefined)
+        for (const { rid, offer } of this.#senders.candidates(undefined))
+          if (offer.isHeir === true) this.#senders.remove(rid);
+      this.#setHome(home);
+      this.#stop.set(stopIn(record));
       this.#senders.cancel();
       this.#schedule.problem = undefined;
       await commitEdits(committer, await committer.read(baseRemovals));
@@ -262,10 +322,16 @@ export class ContinuousBackupService implements Service {
   }
 
   async #look(rid: bigint, { everyMs }: LookRequest): Promise<Uint8Array> {
-    return LookReply.encode({ ...this.#senders.turnOf(rid, everyMs), record: await this.#readRecord() });
+    const record = await this.#readRecord();
+    // The keeper releases the address if another one has not come to that.
+    if (stopIn(record) === "handed") await this.#stop.settled;
+    return LookReply.encode({ ...this.#senders.turnOf(rid, everyMs), record });
   }
 
-  /** A running order has the former state, and so is ended. The answer tells that a stop of the writes holds. */
+  /**
+   * A running order has the former state, and so is ended. The answer tells that a stop holds. It does not wait at the beginning of a
+   * hand-over, because the keeper must answer a question meanwhile: its round waits instead.
+   */
   async #replace({ before, after }: ReplaceStateRequest): Promise<Uint8Array> {
     const { committer } = this.#context;
     const isSo = await this.#mutex.run(async () => {
@@ -275,22 +341,22 @@ export class ContinuousBackupService implements Service {
       const record = { target: "", everyMs: 0, cut: 0, ...former, state: after };
       await committer.mutate(({ datasets }) => datasets.backup.write(record));
       this.#record = record;
-      this.#stop.set(stopIn(record) !== undefined);
+      this.#stop.set(stopIn(record));
       this.#senders.cancel();
       if (conflictIn(record) === undefined && conflictIn(former) !== undefined)
         this.#schedule.problem = undefined;
       return true;
     });
-    await this.#stop.settled;
+    if (stopIn({ state: after }) !== "handing") await this.#stop.settled;
     return BackupVerdict.encode({ isSo });
   }
 
   async #withdraw(rid: bigint): Promise<Uint8Array> {
-    this.#senders.remove(rid);
-    this.#schedule.review();
+    this.#dismiss(rid);
     // A member repeats its offer before it reports to a new server.
     await Promise.all([this.#loaded, this.#writers.known()]);
-    return BackupVerdict.encode({ isSo: this.#senders.candidates(undefined).length === 0 });
+    const isNeeded = this.#home?.address !== undefined && this.#followers.isAnyStaying;
+    return BackupVerdict.encode({ isSo: this.#senders.offers.length === 0 && !isNeeded });
   }
 
   async #reserve(rid: bigint, request: ReserveIdsRequest): Promise<Uint8Array> {
@@ -355,7 +421,7 @@ export class ContinuousBackupService implements Service {
       const moment = this.#momentOf(order);
       const commit = mayWait && !this.#schedule.isAwaited ? "with the next" : "now";
       await (isSent ? this.#moments.confirm(moment, state, commit) : this.#amend({ state }));
-      this.#stop.set(stopIn({ state }) !== undefined);
+      this.#stop.set(stopIn({ state }));
       if (commit !== "now") this.#commitSoon();
       return EMPTY_BODY;
     });

@@ -56,10 +56,20 @@ export class Senders {
     if (this.#looker?.rid === rid) this.#looker = undefined;
   }
 
-  /** Lets one sender look for questions, so that an idle database makes one request in each interval. Another one takes over when it is late. */
+  get offers(): readonly BackupOffer[] {
+    return [...this.#offers.values()];
+  }
+
+  /**
+   * Lets one sender look for questions, so that an idle database makes one request in each interval. Another one takes over when it is
+   * late. An heir gives way to the others, because it cannot take the address back.
+   */
   turnOf(rid: bigint, everyMs: number): Omit<LookReply, "record"> {
-    const [isAgain, nowMs] = [this.#looker?.rid === rid, this.#context.clock.now()];
-    const isTurn = isAgain || nowMs >= (this.#looker?.lateMs ?? -Infinity);
+    const [looker, nowMs] = [this.#looker, this.#context.clock.now()];
+    const isHeir = (member: bigint): boolean => this.#offers.get(member)?.isHeir === true;
+    const isAgain = looker?.rid === rid;
+    const isTurn =
+      looker === undefined || isAgain || nowMs >= looker.lateMs || (isHeir(looker.rid) && !isHeir(rid));
     if (isTurn) this.#looker = { rid, lateMs: nowMs + 1.5 * everyMs };
     return { isTurn, isAgain };
   }
@@ -129,7 +139,7 @@ export class Senders {
 
   /** Combines the requirements of all members that offer this target, because one of them sends for all. */
   #demandsOn(target: string): Pick<SendOrder, "keepMs" | "mustList"> {
-    const offers = [...this.#offers.values()].filter((offer) => offer.target === target);
+    const offers = this.offers.filter((offer) => offer.target === target);
     const [keepMs] = offers.flatMap((offer) => offer.keepMs ?? []).sort((a, b) => b - a);
     return { keepMs, mustList: offers.some(({ everyMs }) => everyMs === 0) };
   }

@@ -2,15 +2,22 @@
  * Stops all writes of a volume that has handed over or lost the address of its backup, because no restore would have them.
  *
  * Items are stopped as those of a read-only dataset are: no WRITE lock is granted, and the granted ones are taken back.
- * The other changes are requests to the server.
+ * The other changes are requests to the server. In a hand-over, the writes go on until the programs have ended their handlers.
  */
 import { DATASET_ZONE, partOfLock } from "@holdfast/item-store/internal";
 import { ObjectCommand } from "@holdfast/object-store/internal";
-import { BackupCommand, DatasetCommand, ReceiveCommand, Refusal } from "@holdfast/volume/internal";
+import {
+  BackupCommand,
+  type BackupStop,
+  DatasetCommand,
+  ReceiveCommand,
+  Refusal,
+} from "@holdfast/volume/internal";
 import { unpackKey } from "@holdfast/wire-format/internal";
 import { RefusedError } from "../refusals.ts";
 import type { ServiceContext } from "../service.ts";
 import type { Writers } from "../snapshots/writers.ts";
+import type { Followers } from "./followers.ts";
 
 /** The requests that change what a backup holds. */
 const CHANGES: ReadonlySet<number> = new Set([
@@ -26,26 +33,39 @@ const CHANGES: ReadonlySet<number> = new Set([
 
 /** The stop of one server. */
 export class WriteStop {
-  /** Resolves when no write that began before the stop can take effect any more. */
+  /** Resolves when the programs have obeyed the stop, and no write that began before it can take effect any more. */
   settled: Promise<unknown> = Promise.resolve();
   readonly #context: ServiceContext;
   readonly #writers: Writers;
+  readonly #followers: Followers;
   readonly #running: Set<Promise<unknown>> = new Set();
-  #isSet = false;
+  #stop: BackupStop | undefined;
+  #banned: Promise<unknown> | undefined;
 
-  constructor(context: ServiceContext, writers: Writers) {
+  constructor(context: ServiceContext, writers: Writers, followers: Followers) {
     this.#context = context;
     this.#writers = writers;
+    this.#followers = followers;
   }
 
-  set(isSet: boolean): void {
-    this.#context.committer.bansAll = isSet;
-    if (isSet && !this.#isSet) {
-      this.settled = Promise.all([this.#recall(), Promise.allSettled(this.#running)]);
-      // It fails only when the reign ends.
-      void Promise.allSettled([this.settled]);
+  set(stop: BackupStop | undefined): void {
+    if (stop === this.#stop) return;
+    const { committer } = this.#context;
+    this.#stop = stop;
+    this.#followers.announce({ stop });
+    if (stop === undefined) {
+      [committer.bansAll, this.#banned, this.settled] = [false, undefined, Promise.resolve()];
+      return;
     }
-    this.#isSet = isSet;
+    // A member follows a new server before it reports to it.
+    const obeyed = this.#writers.known().then(() => this.#followers.obeyed());
+    const settled: Promise<unknown> =
+      stop === "handing" && !committer.bansAll
+        ? obeyed.then(() => (this.settled === settled ? this.#ban() : this.settled))
+        : Promise.all([obeyed, this.#ban()]);
+    this.settled = settled;
+    // It fails only when the reign ends.
+    void Promise.allSettled([settled]);
   }
 
   /** Runs a request, or refuses it. */
@@ -56,6 +76,11 @@ export class WriteStop {
     const running = handle().finally(() => this.#running.delete(running));
     this.#running.add(running);
     return running;
+  }
+
+  #ban(): Promise<unknown> {
+    this.#context.committer.bansAll = true;
+    return (this.#banned ??= Promise.all([this.#recall(), Promise.allSettled(this.#running)]));
   }
 
   async #recall(): Promise<void> {

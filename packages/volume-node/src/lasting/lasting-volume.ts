@@ -128,6 +128,13 @@ export class LastingVolume extends Lasting<VolumePort> {
     if (this.now === undefined) await cancellable(this.#open(), signal, "the wait for a membership");
   }
 
+  /** Makes all derived handles ask their parents again. See {@link Membership.renewed}. */
+  renew(): void {
+    const { now } = this;
+    if (now !== undefined)
+      this.#bound = { ...now, membership: now.membership.renewed(this.#options.receipts) };
+  }
+
   /** Ends the present membership cleanly. The next call begins another one. */
   leave(options?: CloseOptions): Promise<void> {
     const membership = this.#bound?.membership;

@@ -10,6 +10,7 @@ export class Membership {
   /** Returns a promise if a write must wait for it. */
   beforeWrite: (() => Promise<void> | undefined) | undefined;
   readonly #knowsOutcomes: boolean;
+  #renewal: AbortController | undefined;
   #isLeft = false;
   #isCloseDue = false;
   #keptCount = 0;
@@ -32,6 +33,18 @@ export class Membership {
   /** Notes that this process ends the membership on purpose. A membership that was lost before stays lost. */
   leave(): void {
     if (!this.volume.hasEnded) this.#isLeft = true;
+  }
+
+  /** Aborts when {@link renewed} ends this period, which no error of the volume would show to work that waits. */
+  get renewal(): AbortSignal {
+    return (this.#renewal ??= new AbortController()).signal;
+  }
+
+  /** Ends this period, and returns the next one, although the member stays. Handles are opened again, as after a rejoin. */
+  renewed(receipts: Receipts | undefined): Membership {
+    this.leave();
+    (this.#renewal ??= new AbortController()).abort();
+    return Object.assign(new Membership(this.volume, receipts), { beforeWrite: this.beforeWrite });
   }
 
   /** Ends the reading of a volume at rest. The next call opens the volume again. */

@@ -3,7 +3,16 @@ import { utf8 } from "@holdfast/environment";
 import { encodeJson } from "@holdfast/environment/internal";
 import { temporarySnapshotName } from "@holdfast/item-store/internal";
 import { type ObjectHead, utf8Text } from "@holdfast/object-store/internal";
-import { message, type MessageCodec, optional, string, uint, uint53 } from "@holdfast/wire-format/internal";
+import {
+  array,
+  message,
+  type MessageCodec,
+  openMessage,
+  optional,
+  string,
+  uint,
+  uint53,
+} from "@holdfast/wire-format/internal";
 import type { TreeSection } from "./tree-section.ts";
 
 /** Characters in the hash of a target's address. */
@@ -45,6 +54,27 @@ export const BackupRecord: MessageCodec<BackupRecord> = message<BackupRecord>("B
   state: utf8Text(BACKUP_STATE_BYTES_MAX),
 });
 
+/** The longest address that a program can turn on, in bytes. It shares one value of the tree with the places. */
+export const BACKUP_WHOLE_ADDRESS_BYTES_MAX = 700;
+
+/** Characters in the hash of a host name and a location, and the number of such hashes that a volume keeps. */
+export const BACKUP_PLACE_LENGTH = 8;
+export const BACKUP_PLACES_MAX = 32;
+
+/** Where the senders of a volume run, and what a program has turned on there. */
+export interface BackupHome {
+  /** The address to which each program sends, also without the option. Absent if only commands have sent. */
+  readonly address?: string | undefined;
+  readonly everyMs: number;
+  readonly places: readonly string[];
+}
+
+export const BackupHome: MessageCodec<BackupHome> = openMessage<BackupHome>("BackupHome", {
+  address: optional(utf8Text(BACKUP_WHOLE_ADDRESS_BYTES_MAX)),
+  everyMs: uint53,
+  places: array(string(BACKUP_PLACE_LENGTH), BACKUP_PLACES_MAX),
+});
+
 type Problem = Readonly<Record<"code" | "message", string>>;
 
 /**
@@ -62,7 +92,7 @@ export function conflictIn(record: BackupRecord | undefined): Problem | undefine
 
 /**
  * Why a volume takes no writes.
- * - "handing": another database has asked for the address, and this one sends its last writes.
+ * - "handing": another database has asked for the address. This one lets its handlers end, and sends its last writes.
  * - "handed": it has released the address, and nobody has claimed it yet.
  * - "lost": another database has claimed the address.
  * - "replaced": that one has changed the data and is gone, so this one can never go on.
@@ -106,6 +136,8 @@ const ADDRESS = [2];
  */
 const FAILURE = [3];
 
+const HOME = [4];
+
 /** Stores the continuous backup's record, and whether there are changes of metadata that the backup lacks. */
 export class BackupTable {
   /** Called within each change of metadata, which may still be undone. */
@@ -126,6 +158,17 @@ export class BackupTable {
     await (record === undefined
       ? this.#section.delete(RECORD)
       : this.#section.put(RECORD, BackupRecord.encode(record)));
+  }
+
+  async home(): Promise<BackupHome | undefined> {
+    const value = await this.#section.get(HOME);
+    return value && BackupHome.decode(value);
+  }
+
+  async setHome(home: BackupHome | undefined): Promise<void> {
+    await (home === undefined
+      ? this.#section.delete(HOME)
+      : this.#section.put(HOME, BackupHome.encode(home)));
   }
 
   /** The address of a target, if it is recorded. */

@@ -124,12 +124,13 @@ export function runSendEvery(command: SendCommand, everyMs: number): Promise<voi
 export async function runForget(url: string, reach: ReachOptions): Promise<void> {
   const isForgotten = await withGrowingVolume(url, reach, async (volume, signal) => {
     const { backup } = await volume.member.status({ signal });
-    if (backup?.hasSender === true)
+    const { continuous } = await volume.joined().backupParts();
+    if (backup?.hasSender === true && (await continuous.stored(signal)).hasOnlyHeirs !== true)
       throw new BackupError(
         "ERR_HOLDFAST_BACKUP_CONFLICT",
         `a process still sends the backup of ${locationOf(url)}: stop it, or restart it without the option backup`,
       );
-    await (await volume.joined().backupParts()).continuous.reset(undefined, signal);
+    await continuous.reset(undefined, signal);
     return backup !== undefined;
   });
   await print(reach.isJson, { url, isForgotten }, [
