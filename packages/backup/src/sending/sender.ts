@@ -78,7 +78,7 @@ interface Payload {
   readonly stored?: SenderState | undefined;
 }
 
-const HEIR_ADVICE = '; an earlier open has turned it on, and "holdfast backup" with --forget ends it';
+const HEIR_NOTE = 'an earlier open has turned the backup on, and "holdfast backup" with --forget ends it';
 
 const CONFLICT = "ERR_HOLDFAST_BACKUP_CONFLICT";
 
@@ -418,8 +418,8 @@ export class Sender implements BackupSender {
       (problem.code === CONFLICT && withoutTimes(problem) !== withoutTimes(this.#warnedOf))
     )
       this.#parts.log.warn(
-        { event: "backup.failed", err: error },
-        `the backup fails, so a restore would lack the latest writes${this.offer.isHeir === true ? HEIR_ADVICE : ""}`,
+        { event: "backup.failed", err: error, ...(this.offer.isHeir === true && { note: HEIR_NOTE }) },
+        "the backup fails, so a restore would lack the latest writes",
       );
     this.#warnedOf = problem;
     return { problem };
