@@ -61,7 +61,7 @@ export interface Outdated {
 
 const EVERY_MS = 1000;
 
-/** The processes of a database get the address, and give it up, one after another. */
+/** The processes of release 0.7 take their turns by this lock. */
 const LOCK = "holdfast:backup";
 
 /** An address that does not answer for this long counts as unreachable at a start. */
@@ -386,13 +386,17 @@ export function waitMsOf({ everyMs = EVERY_MS }: Pick<BackupSettings, "everyMs">
   return TIMES.waitMs * Math.max(1, everyMs / 5000);
 }
 
+/** The processes of a database get the address, and give it up, one after another. */
 async function inTurn<R>(
   volume: VolumePort,
   signal: AbortSignal | undefined,
   work: () => Promise<R>,
 ): Promise<R> {
-  const lock = await volume.lock(LOCK, { signal });
-  return await work().finally(() => lock.release());
+  const { continuous } = await volume.joined().backupParts();
+  return await continuous.inTurn(async (isGranted) => {
+    const lock = isGranted ? undefined : await volume.lock(LOCK, { signal });
+    return await work().finally(() => lock?.release());
+  }, signal);
 }
 
 async function stateOf(volume: VolumePort, signal: AbortSignal | undefined): Promise<SenderState> {

@@ -70,6 +70,12 @@ export const BackupCommand = {
   follow: 276,
   /** The server's {@link BackupNotice}. The member answers when it has obeyed it. */
   notice: 277,
+  /** The server answers when no other member is getting the address or giving it up. */
+  takeTurn: 278,
+  /** Tells a new server that the member has its turn from an earlier one. */
+  keepTurn: 279,
+  /** Ends a turn, or the wait for one. */
+  endTurn: 280,
 } as const;
 
 /** Entries in one {@link ChangesPage}. A dataset with its properties may take 40 KiB. */

@@ -1,5 +1,5 @@
 /* A member's part in a continuous backup: its offer to send, and its requests (docs/internals/protocols/continuous-backup.md). */
-import { type Cancel, cancellable } from "@holdfast/environment/internal";
+import { type Cancel, cancellable, defer, Semaphore } from "@holdfast/environment/internal";
 import {
   BackupCommand,
   type BackupHome,
@@ -40,6 +40,8 @@ export class BackupLink {
   readonly server: Pick<ServerLink, "request" | "call" | "failure" | "withRoom">;
   readonly #notices: WriteNotices;
   readonly #watchServer: (() => Cancel) | undefined;
+  readonly #ownTurns: Semaphore = new Semaphore(1);
+  #hasTurn = false;
   #stopWatching: Cancel | undefined;
   #sender: BackupSender | undefined;
   #obey: ((notice: BackupNotice) => Promise<void>) | undefined;
@@ -69,20 +71,42 @@ export class BackupLink {
     signal: AbortSignal | undefined,
   ): Promise<void> {
     this.#obey = obey;
-    try {
-      await this.server.request(BackupCommand.follow, BackupNotice.encode(this.#notice), signal);
-    } catch (error) {
-      // A server of an earlier release only refuses writes. Its successor is asked again.
-      if (!(error instanceof OperationRefusedError) || error.facts.refusal !== Refusal.unknownCommand)
-        throw error;
-    }
+    // A server of an earlier release only refuses writes. Its successor is asked again.
+    await this.#isKnown(BackupCommand.follow, BackupNotice.encode(this.#notice), signal);
   }
 
-  /** Tells a new server that this member follows the backup, and can send it. */
-  meet(): void {
-    if (this.#obey !== undefined && this.server.failure === undefined)
-      this.server.call(BackupCommand.follow, BackupNotice.encode(this.#notice), () => {});
+  /** Runs `work` while no other member has its turn. `work` gets false from a server of release 0.7, which gives no turns. */
+  inTurn<R>(work: (isGranted: boolean) => Promise<R>, signal: AbortSignal | undefined): Promise<R> {
+    return this.#ownTurns.run(async () => {
+      using _ = defer(() => {
+        this.#hasTurn = false;
+        if (this.server.failure === undefined) this.server.call(BackupCommand.endTurn, EMPTY_BODY, () => {});
+      });
+      const isGranted = await this.#isKnown(BackupCommand.takeTurn, EMPTY_BODY, signal);
+      this.#hasTurn = true;
+      return await work(isGranted);
+    }, signal);
+  }
+
+  /** Tells a new server of this member's part in the backup. The server relies on knowing that once all members have reported. */
+  meet(tell: (command: number, body: Uint8Array) => void): void {
+    if (this.#hasTurn) tell(BackupCommand.keepTurn, EMPTY_BODY);
+    if (this.#obey !== undefined) tell(BackupCommand.follow, BackupNotice.encode(this.#notice));
+    if (this.#sender !== undefined) tell(BackupCommand.offer, BackupOffer.encode(this.#sender.offer));
+    // A server of release 0.7 takes an offer only after the report.
     this.#offer();
+  }
+
+  /** Sends a request. False if the server does not know the command. */
+  async #isKnown(command: number, body: Uint8Array, signal: AbortSignal | undefined): Promise<boolean> {
+    try {
+      await this.server.request(command, body, signal);
+      return true;
+    } catch (error) {
+      if (error instanceof OperationRefusedError && error.facts.refusal === Refusal.unknownCommand)
+        return false;
+      throw error;
+    }
   }
 
   /** The answer is ignored: a missing offer shows in the status, and each flush of the backup repeats the offer. */

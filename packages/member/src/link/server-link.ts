@@ -88,8 +88,11 @@ export interface ServerLinkOptions {
   readonly onShortage?: (() => void) | undefined;
   /** Present if this process grows the volume. */
   readonly withRoom?: WithRoom | undefined;
-  /** Called when the session meets the server of this term, before any waiting request goes there. */
-  readonly onServer?: (term: bigint) => void;
+  /**
+   * Called when the session meets the server of this term, before any waiting request goes there. A request through
+   * `tell` arrives ahead of the report of locks, and its answer is ignored.
+   */
+  readonly onServer?: (term: bigint, tell: (command: number, body: Uint8Array) => void) => void;
   /**
    * Called when the session has met a new server, right after `onServer`. Requests through `ask` go to that server
    * only, ahead of the request to join.
@@ -458,7 +461,7 @@ export class ServerLink {
     const ask = (command: number, body: Uint8Array): Promise<Uint8Array> =>
       this.#asked(command, promised(call, command, body));
     this.#locks().onNewServer(term);
-    this.#options.onServer?.(term);
+    this.#options.onServer?.(term, (command, body) => call(command, body, () => {}));
     this.#options.onContact?.(ask);
     const askedMs = this.#hasJoined ? await this.#report(ask) : await this.#join(ask);
     this.term = term;

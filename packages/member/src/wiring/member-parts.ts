@@ -477,14 +477,14 @@ export class MemberParts {
         serverRelease: () => search.serverRelease,
         scopeReport: () => this.itemOwners.report(),
         sparedReport: () => this.spared.report(),
-        onServer: (term) => {
+        onServer: (term, tell) => {
           this.store?.leaveServer();
           this.store?.reaper?.reviewOwners();
           this.lane.reset();
           search.settle();
           this.namedLocks.meet(term);
           this.damage.meet();
-          this.backup.meet();
+          this.backup.meet(tell);
           this.monitoring.meet({ term, rid: search.serverAt?.rid ?? 0n });
         },
         onContact: (ask) => this.departure.metServer(ask),

@@ -17,6 +17,7 @@ export function waitsByDesign(command: number): boolean {
   const others: readonly number[] = [
     BackupCommand.awaitUnsent,
     BackupCommand.flush,
+    BackupCommand.takeTurn,
     NAMED_LOCK_COMMANDS.claimName,
     ClaimCommand.wait,
   ];

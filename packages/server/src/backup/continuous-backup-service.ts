@@ -44,6 +44,7 @@ import { Followers } from "./followers.ts";
 import { homeAfter } from "./home.ts";
 import { Moments, type TakenMoment } from "./moments.ts";
 import { type Sender, Senders } from "./senders.ts";
+import { Turns } from "./turns.ts";
 import { UnsentChanges } from "./unsent-changes.ts";
 import { WriteStop } from "./write-stop.ts";
 
@@ -72,6 +73,15 @@ export class ContinuousBackupService implements Service {
     [BackupCommand.withdraw, (rid) => this.#withdraw(rid)],
     [BackupCommand.follow, (rid, body) => this.#follow(rid, BackupNotice.decode(body))],
     [BackupCommand.mayWrite, () => Promise.resolve(EMPTY_BODY)],
+    [BackupCommand.takeTurn, (rid) => this.#turns.take(rid, this.#writers.known()).then(() => EMPTY_BODY)],
+    [BackupCommand.keepTurn, async (rid) => (this.#isMember(rid) && this.#turns.keep(rid), EMPTY_BODY)],
+    [BackupCommand.endTurn, async (rid) => (this.#turns.end(rid), EMPTY_BODY)],
+  ]);
+  /** A member sends these to a new server before it reports, so it is not present yet. */
+  readonly openCommands: ReadonlySet<number> = new Set([
+    BackupCommand.offer,
+    BackupCommand.follow,
+    BackupCommand.keepTurn,
   ]);
   readonly pass: WriteStop["pass"] = (command, handle) => this.#stop.pass(command, handle);
   readonly #stop: WriteStop;
@@ -81,6 +91,7 @@ export class ContinuousBackupService implements Service {
   readonly #moments: Moments;
   readonly #senders: Senders;
   readonly #followers: Followers;
+  readonly #turns: Turns;
   readonly #schedule: BackupSchedule;
   /**
    * Serializes access to the state that is being backed up and to the backup's record. A request of a member that was
@@ -101,7 +112,8 @@ export class ContinuousBackupService implements Service {
     this.#context = context;
     this.#writers = new Writers(context);
     this.#followers = new Followers(context);
-    this.#stop = new WriteStop(context, this.#writers, this.#followers);
+    this.#turns = new Turns(context.roster);
+    this.#stop = new WriteStop(context, () => this.#known(), this.#followers);
     this.#moments = new Moments(context, this.#writers, this.#unsent);
     this.#senders = new Senders(context);
     this.#schedule = new BackupSchedule(context, {
@@ -126,6 +138,7 @@ export class ContinuousBackupService implements Service {
 
   memberGone(rid: bigint): void {
     this.#sleepers.delete(rid);
+    this.#turns.end(rid);
     this.#dismiss(rid);
   }
 
@@ -141,7 +154,7 @@ export class ContinuousBackupService implements Service {
   }
 
   isWanted(rid: bigint): boolean {
-    return this.#writers.isAwaited(rid) || this.#followers.isAwaited(rid);
+    return this.#writers.isAwaited(rid) || this.#followers.isAwaited(rid) || this.#turns.isAwaited(rid);
   }
 
   backupStatus(): ContinuousBackupStatus | undefined {
@@ -185,6 +198,15 @@ export class ContinuousBackupService implements Service {
       this.#changed();
       this.#recordLagWithoutSender();
     };
+  }
+
+  #isMember(rid: bigint): boolean {
+    return this.#context.roster.isPresent(rid) || this.#writers.isExpected(rid);
+  }
+
+  /** Resolves when the locks, the offers and the followers of all members are known. */
+  #known(): Promise<unknown> {
+    return Promise.all([this.#loaded, this.#writers.known()]);
   }
 
   #changed(): void {
@@ -241,7 +263,7 @@ export class ContinuousBackupService implements Service {
 
   async #offer(rid: bigint, offer: BackupOffer): Promise<Uint8Array> {
     await this.#loaded;
-    if (this.#context.roster.isPresent(rid)) this.#senders.add({ rid, offer });
+    if (this.#isMember(rid)) this.#senders.add({ rid, offer });
     this.#followers.setLeaving(rid, false);
     this.#schedule.review();
     await this.#reviewHome();
@@ -277,7 +299,7 @@ export class ContinuousBackupService implements Service {
 
   async #follow(rid: bigint, known: BackupNotice): Promise<Uint8Array> {
     await this.#loaded;
-    if (this.#context.roster.isPresent(rid)) this.#followers.add(rid, known);
+    if (this.#isMember(rid)) this.#followers.add(rid, known);
     return EMPTY_BODY;
   }
 
@@ -353,8 +375,7 @@ export class ContinuousBackupService implements Service {
 
   async #withdraw(rid: bigint): Promise<Uint8Array> {
     this.#dismiss(rid);
-    // A member repeats its offer before it reports to a new server.
-    await Promise.all([this.#loaded, this.#writers.known()]);
+    await this.#known();
     const isNeeded = this.#home?.address !== undefined && this.#followers.isAnyStaying;
     return BackupVerdict.encode({ isSo: this.#senders.offers.length === 0 && !isNeeded });
   }

@@ -16,7 +16,6 @@ import {
 import { unpackKey } from "@holdfast/wire-format/internal";
 import { RefusedError } from "../refusals.ts";
 import type { ServiceContext } from "../service.ts";
-import type { Writers } from "../snapshots/writers.ts";
 import type { Followers } from "./followers.ts";
 
 /** The requests that change what a backup holds. */
@@ -36,15 +35,16 @@ export class WriteStop {
   /** Resolves when the programs have obeyed the stop, and no write that began before it can take effect any more. */
   settled: Promise<unknown> = Promise.resolve();
   readonly #context: ServiceContext;
-  readonly #writers: Writers;
+  readonly #known: () => Promise<unknown>;
   readonly #followers: Followers;
   readonly #running: Set<Promise<unknown>> = new Set();
   #stop: BackupStop | undefined;
   #banned: Promise<unknown> | undefined;
 
-  constructor(context: ServiceContext, writers: Writers, followers: Followers) {
+  /** @param known - Resolves when the server knows all locks and followers. */
+  constructor(context: ServiceContext, known: () => Promise<unknown>, followers: Followers) {
     this.#context = context;
-    this.#writers = writers;
+    this.#known = known;
     this.#followers = followers;
   }
 
@@ -57,8 +57,7 @@ export class WriteStop {
       [committer.bansAll, this.#banned, this.settled] = [false, undefined, Promise.resolve()];
       return;
     }
-    // A member follows a new server before it reports to it.
-    const obeyed = this.#writers.known().then(() => this.#followers.obeyed());
+    const obeyed = this.#known().then(() => this.#followers.obeyed());
     const settled: Promise<unknown> =
       stop === "handing" && !committer.bansAll
         ? obeyed.then(() => (this.settled === settled ? this.#ban() : this.settled))
@@ -85,7 +84,7 @@ export class WriteStop {
 
   async #recall(): Promise<void> {
     const { locks, datasets } = this.#context;
-    await this.#writers.known();
+    await this.#known();
     const written = new Set<bigint>();
     for (const { range } of locks.writeLocks()) {
       const { zone, first } = unpackKey((partOfLock(range)?.whole ?? range).start);

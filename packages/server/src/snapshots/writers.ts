@@ -97,6 +97,11 @@ export class Writers {
     this.#unreported = new Set(members);
   }
 
+  /** True for a member of an earlier server that has neither reported nor been removed. */
+  isExpected(rid: bigint): boolean {
+    return this.#unreported.has(rid);
+  }
+
   /** The locks of a member are in the table. */
   reported(rid: bigint): void {
     this.#unreported.delete(rid);
