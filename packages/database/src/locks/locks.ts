@@ -209,7 +209,7 @@ export class DatabaseLocks {
       get signal() {
         // Reading the lock's own signal checks its lease.
         const own = lock.signal;
-        return (signal ??= AbortSignal.any([own, ending]));
+        return (signal ??= AbortSignal.any([ending, own]));
       },
       get isHeld() {
         return lock.isHeld && !ending.aborted;

@@ -232,9 +232,10 @@ export class Worker<Data, Result> implements QueueWorker<Data, Result> {
     return !this.#isTaking && this.#attempts.placesCount === 0;
   }
 
-  /** True if the worker is closing, and waits for no handler. */
+  /** True if the worker is closing, and waits for no handler. In a database that ends, one that has lost its job can achieve nothing. */
   get #isIdle(): boolean {
-    return this.#state === "giving-back" || (this.#state === "closing" && this.#isQuiet);
+    const isQuiet = this.#isQuiet || (this.#tenure.signal.aborted && this.#attempts.runningCount === 0);
+    return this.#state === "giving-back" || (this.#state === "closing" && isQuiet);
   }
 
   get #freeCount(): number {

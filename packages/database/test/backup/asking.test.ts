@@ -176,7 +176,7 @@ test("a database that cannot send its last writes does not release the address",
   expect([stage.warnings.includes("backup.rest-unsent"), await isReleased(stage)]).toEqual([true, false]);
 });
 
-test("an empty disk gets the address of an owner that is silent, after it has asked", async () => {
+test("an empty disk gets the address of an owner that is silent, after it has asked, and warns that writes may be missing", async () => {
   setTimes({ waitMs: 50, pollMs: 10 });
   const stage = await backedUp({ everyMs: 5000 });
   await send(stage.db, "order");
@@ -186,6 +186,7 @@ test("an empty disk gets the address of an owner that is silent, after it has as
   const heir = await stage.reopen(await newFolder());
 
   expect([await wasAsked(stage), await heir.get("order")]).toEqual([true, true]);
+  expect(stage.warnings).toContain("backup.owner-silent");
 });
 
 test("a question that a dead deploy has left does not stop the owner at its next start", async () => {
