@@ -9,6 +9,7 @@ import { unlessCode } from "@holdfast/platform-node/internal";
 import { locationOf, makeFolder } from "@holdfast/volume-node/light";
 import type { Bucket, BucketEntry, ListOptions, Range } from "./bucket.ts";
 import { type FolderCall, onDisk } from "./folder-calls.ts";
+import { DATA_FOLDERS, ignoreForGit } from "./folder-ignoring.ts";
 import { ABANDONED_MS, removeAbandonedParts, writeThroughPart } from "./folder-parts.ts";
 
 /** The time-out of a call. A sleeping disk must have time to spin up. */
@@ -23,6 +24,8 @@ export class FolderBucket implements Bucket {
   readonly remembersMissing: boolean = true;
   readonly #silenceMs: number;
   #sweepAtMs = -Infinity;
+  /** The data folders that were not written to since the last sweep. A person may have emptied the address. */
+  #unignored: Set<string> = new Set();
 
   constructor(path: string, silenceMs: number = SILENCE_MS) {
     this.address = join(resolve(path), sep);
@@ -56,8 +59,11 @@ export class FolderBucket implements Bucket {
     await onDisk(this.#call(signal), () => this.#checkMount());
     if (monotonicMs() >= this.#sweepAtMs) {
       await onDisk(this.#call(signal), () => removeAbandonedParts(this.address));
-      this.#sweepAtMs = monotonicMs() + ABANDONED_MS;
+      [this.#sweepAtMs, this.#unignored] = [monotonicMs() + ABANDONED_MS, new Set(DATA_FOLDERS)];
     }
+    const [folder = ""] = key.split("/");
+    if (this.#unignored.has(folder)) await ignoreForGit(this.#call(signal), folder);
+    this.#unignored.delete(folder);
     return await writeThroughPart(this.#call(signal), key, bytes);
   }
 

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { closeSync, existsSync, openSync } from "node:fs";
 import { chmod, chown, mkdir, readdir, rename, rm, stat, symlink, utimes, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { NoRoomError } from "../../src/buckets/bucket.ts";
@@ -65,6 +65,30 @@ test("a put whose part was removed fails, and stores no file without its start",
   await expect(bucket.put("a/1", bytes, signal)).rejects.toMatchObject(unavailable());
 
   expect(await readdir(bucket.address)).toEqual([]);
+});
+
+test.each([
+  ["a folder of its own", [], []],
+  ["a folder with other files", ["notes.txt", "objects/mine/a"], ["claims/1"]],
+  ["a folder with a .gitignore of the user", [".gitignore"], ["claims/1"]],
+])("git stages no data of a backup in %s, and each file of the user", async (_, own, notes) => {
+  const bucket = await newBucket();
+  const git = (...words: string[]): string =>
+    execFileSync("git", words, { cwd: bucket.address, encoding: "utf8", stdio: "pipe" });
+  for (const name of own) {
+    await mkdir(dirname(join(bucket.address, name)), { recursive: true });
+    await writeFile(join(bucket.address, name), "# mine\n");
+  }
+  const [piece, blob] = ["histories/000001-0-0123456789ab/base/0/1", "objects/0123456789ab/0/1"];
+
+  for (const key of ["claims/1", piece, blob]) await put(bucket, key);
+
+  git("init");
+  git("add", ".");
+  expect(git("ls-files").split("\n").filter(Boolean)).toEqual([...own, ...notes].sort());
+  expect(await keysOf(bucket, "histories/")).toEqual([piece]);
+  await bucket.delete(piece, signal);
+  expect(await bucket.folders("histories/", signal)).toEqual([]);
 });
 
 describe.skipIf(process.platform === "win32")("with links, modes and pipes", () => {
