@@ -85,10 +85,7 @@ const CONFLICT = "ERR_HOLDFAST_BACKUP_CONFLICT";
 /** While it sends, a sender lists the bucket this often, to notice lost files and other writers. */
 const CHECK_EVERY_MS = 60_000;
 
-/**
- * An eviction, a new claim to the address or a destroyed dataset makes an attempt to send fail. The backup is reported
- * as failing only after this many such failures in a row.
- */
+/** An eviction or a new claim to the address makes an attempt to send fail. The backup is reported as failing only after this many in a row. */
 const DISTURBANCES_MAX = 5;
 
 /** The sender of one membership. */

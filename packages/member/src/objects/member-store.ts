@@ -218,11 +218,18 @@ export class MemberStore implements PlainStore {
   }
 
   async *pages(
-    options: ListObjectsOptions & { readonly isFolded: boolean },
+    options: ListObjectsOptions & { readonly isFolded: boolean; readonly isForKeep?: boolean },
   ): AsyncGenerator<readonly ListedObject[], void, void> {
-    const { prefix = "", isFolded, signal } = options;
+    const { prefix = "", isFolded, isForKeep, signal } = options;
     for (let { after = "", limit = Infinity } = options; limit > 0;) {
-      const request = { store: this.id, prefix, after, limit: Math.min(limit, LISTED_OBJECTS_MAX), isFolded };
+      const request = {
+        store: this.id,
+        prefix,
+        after,
+        limit: Math.min(limit, LISTED_OBJECTS_MAX),
+        isFolded,
+        isForKeep,
+      };
       const { entries, hasMore } = await this.#parts.client.list(request, {
         place: { store: this.name },
         signal,

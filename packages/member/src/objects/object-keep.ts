@@ -88,7 +88,11 @@ export class ObjectKeep {
   async listStore(state: StoreState, signal: AbortSignal | undefined): Promise<Map<string, KeptObject>> {
     const objects = new Map<string, KeptObject>();
     if (storeInfo(state, 0).isCache) return objects;
-    for await (const page of new MemberStore(state, this.#parts).pages({ isFolded: false, signal }))
+    for await (const page of new MemberStore(state, this.#parts).pages({
+      isFolded: false,
+      isForKeep: true,
+      signal,
+    }))
       for (const { name, head } of page) if (head !== undefined) objects.set(name, { name, head });
     return objects;
   }

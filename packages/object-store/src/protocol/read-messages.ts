@@ -109,6 +109,8 @@ export interface ListObjectsRequest {
   readonly limit: number;
   /** True: names with a "/" behind the prefix are listed as one folder, which ends with that "/". */
   readonly isFolded: boolean;
+  /** True: a dropped store is listed too, while a backup keeps it. */
+  readonly isForKeep?: boolean | undefined;
 }
 
 export const ListObjectsRequest: MessageCodec<ListObjectsRequest> = openMessage<ListObjectsRequest>(
@@ -119,6 +121,7 @@ export const ListObjectsRequest: MessageCodec<ListObjectsRequest> = openMessage<
     after: utf8Text(OBJECT_NAME_BYTES_MAX),
     limit: uint,
     isFolded: bool,
+    isForKeep: optional(bool),
   },
 );
 

@@ -4,6 +4,9 @@
  *   1. A commit raises the cut. Datasets, stores and objects are read within that change, and dropped objects are kept from then on.
  *   2. All writers enter the cut. Only then is it known which datasets were written before it.
  *   3. Those datasets get a snapshot, which shares the commit of their flush. Until then, merges assume that every dataset has one.
+ *
+ * No later change of the catalog disturbs a moment. A dataset or a store that is destroyed after the cut stays readable for the sender,
+ * and is emptied when the moment is released.
  */
 import { BLOCK_BYTES, defer } from "@holdfast/environment/internal";
 import {
@@ -21,6 +24,7 @@ import {
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 import { RefusedError } from "../refusals.ts";
 import type { ServiceContext } from "../service.ts";
+import { resumeSweeps } from "../snapshots/lingering.ts";
 import type { Writers } from "../snapshots/writers.ts";
 import {
   addBookmark,
@@ -51,7 +55,6 @@ export interface TakenMoment extends BackupMoment {
 /** A moment after step 2. */
 interface Cut extends TakenMoment {
   readonly creation: number;
-  readonly namesVersion: number;
   /** The cut of the moment that the changes count from; 0 if there is none. */
   readonly sentCut: number;
   /** The datasets that were known to be written. Those without a bookmark are among them. */
@@ -76,13 +79,17 @@ export class Moments {
     this.#unsent = unsent;
   }
 
-  /** @throws {@link RefusedError} if an eviction or the destruction of a dataset has made the cut void. */
+  /** @throws {@link RefusedError} if an eviction has made the cut void. */
   async take(request: MomentRequest): Promise<BackupMoment> {
     const { committer, compactor, clock } = this.#context;
     await this.release();
     await this.#writers.known();
     const { evictionCount } = this.#writers;
-    using _ = defer(() => compactor.assumeSnapshot(undefined));
+    const tree = await committer.read(async ({ datasets }) => datasets);
+    using _ = defer(() => {
+      compactor.assumeSnapshot(undefined);
+      tree.destroyedSinceCut = undefined;
+    });
     const raised = await committer.mutate((trees) => this.#raise(trees, request));
     await this.#writers.ask(SnapshotCommand.enterCut, "all", raised);
     // Until now, a new write could still fall before the cut. A restore of an earlier time must not have it.
@@ -136,7 +143,9 @@ export class Moments {
     }
     const removals = await committer.read(snapshotRemovals);
     await commitEdits(committer, removals);
-    if (keeper !== undefined || removals.length > 0) compactor.lookForWork();
+    if (keeper === undefined && removals.length === 0) return;
+    compactor.lookForWork();
+    await resumeSweeps(this.#context);
   }
 
   /** Step 1. */
@@ -159,14 +168,12 @@ export class Moments {
       if ((await datasets.get(id)) === undefined) unsent.written.delete(id);
       else written.add(id);
     compactor.assumeSnapshot({ cut, datasets: written });
+    datasets.destroyedSinceCut = new Set();
     this.#keeper = rid;
     objects.commits.keeps.begin(rid, { keep: KEEP, bound: 0 });
-    const [{ lastId }, { nextDataset, namesVersion }] = [
-      await trees.objects.ledger.totals(),
-      await datasets.ledger(),
-    ];
-    objects.commits.keeps.narrow(rid, { keep: KEEP, bound: lastId });
+    const [{ lastId }, { nextDataset }] = [await trees.objects.ledger.totals(), await datasets.ledger()];
     const stores = new Set(listsAll ? (await trees.objects.stores.list()).map(({ id }) => id) : []);
+    objects.commits.keeps.narrow(rid, { keep: KEEP, bound: lastId }, stores);
     return {
       cut,
       sentCut,
@@ -177,7 +184,6 @@ export class Moments {
         listsAll ? { datasets: written, stores, objects: new Map() } : unsent.earlier,
       ),
       creation: await datasets.takeCreation(),
-      namesVersion,
       counters: { nextDataset, lastObject: lastId },
       tokenEpoch: state.tokenEpoch ?? 0n,
       votes: state.votes,
@@ -207,10 +213,7 @@ function addSnapshot(id: bigint, moment: Cut, owner: bigint): Edit {
   const { cut, creation, createdMs } = moment;
   return async ({ datasets }) => {
     const dataset = await datasets.get(id);
-    if (dataset === undefined) {
-      if ((await datasets.ledger()).namesVersion === moment.namesVersion) return;
-      throw new RefusedError(Refusal.busy, "a written dataset may have been destroyed after the cut");
-    }
+    if (dataset === undefined && !(await datasets.isDestroyedSinceCut(id))) return;
     const baseCut = await baseCutOf(datasets, id, moment.sentCut);
     const isYoungerThanCut = baseCut === undefined && !moment.written.has(id);
     if (isYoungerThanCut) return;
@@ -226,6 +229,6 @@ function addSnapshot(id: bigint, moment: Cut, owner: bigint): Edit {
     };
     await datasets.bases.put(base);
     await datasets.bases.setOwner(base, owner);
-    moment.changes.push({ items: { id, name: dataset.name, baseCut } });
+    moment.changes.push({ items: { id, name: dataset?.name ?? String(id), baseCut } });
   };
 }

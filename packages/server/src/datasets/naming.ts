@@ -6,6 +6,7 @@ import {
   type DatasetPlace,
   type DatasetTree,
   type DestroyDatasetRequest,
+  isBackupBase,
   JOB_MARK_PREFIX,
   type NamedDataset,
   NO_PARENT,
@@ -63,7 +64,9 @@ export async function doomedBy(
     if (await tree.bases.hasHolds(dataset.id, isUserHold)) throw new Objection("held", dataset.name);
     ids.push(dataset.id);
   }
-  const snapshots = recursive ? [] : (await tree.bases.of(id)).filter(({ kind }) => kind === "snapshot");
+  const snapshots = recursive
+    ? []
+    : (await tree.bases.of(id)).filter((base) => base.kind === "snapshot" && !isBackupBase(base));
   // Replication's own snapshots do not block the destruction, except on a replica, where they are the backup itself.
   if (snapshots.some((snapshot) => top.isReceiving || !isCopySnapshot(snapshot.name)))
     throw new Objection("snapshots", name);

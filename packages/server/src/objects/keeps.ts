@@ -17,6 +17,8 @@ interface Keep {
   readonly number: number;
   readonly objects: Set<number>;
   lastObject: number;
+  /** The stores that the backup is going to list. They keep their names if they are dropped. */
+  stores?: ReadonlySet<number> | undefined;
   /** The former versions of changed objects. Undefined once the log is no longer needed, or has grown too long. */
   log: KeptObject[] | undefined;
 }
@@ -27,6 +29,10 @@ export class Keeps {
 
   has(object: number): boolean {
     return this.#keeps.some(({ objects }) => objects.has(object));
+  }
+
+  hasStore(store: number): boolean {
+    return this.#keeps.some(({ stores }) => stores?.has(store) === true);
   }
 
   begin(rid: bigint, { keep: number }: KeepRequest): void {
@@ -49,11 +55,12 @@ export class Keeps {
     return { isWhole: true, count: log.length, entries: log.slice(bound, bound + LISTED_OBJECTS_MAX) };
   }
 
-  narrow(rid: bigint, { keep: number, bound }: KeepRequest): void {
+  narrow(rid: bigint, { keep: number, bound }: KeepRequest, stores?: ReadonlySet<number>): void {
     const keep = this.#find(rid, number);
     if (keep === undefined) return;
     keep.log = undefined;
     keep.lastObject = bound;
+    keep.stores = stores;
     if (bound === 0) this.#keeps = this.#keeps.filter((other) => other !== keep);
   }
 

@@ -93,7 +93,8 @@ export class ObjectReaderService implements Service {
 
   #list(request: ListObjectsRequest): Promise<Uint8Array> {
     return this.#objects.read(async (tree) => {
-      await knownStore(tree, request.store);
+      const isKept = request.isForKeep === true && this.#objects.commits.keeps.hasStore(request.store);
+      if (!isKept) await knownStore(tree, request.store);
       return ListObjectsReply.encode(await listObjects(tree, request));
     });
   }

@@ -18,7 +18,6 @@ import type { CoreContext } from "../core-context.ts";
 import type { ObjectChange } from "./object-change.ts";
 import type { Apply, ObjectCommits } from "./object-commits.ts";
 import { type PausedContext, PausedWriters } from "./paused-writers.ts";
-import { firstOf } from "./tree/key-range.ts";
 import { hasObjects } from "./tree/object-tree.ts";
 
 /** Bounds of the pause before failed work is tried again. */
@@ -67,7 +66,7 @@ export class ObjectReaper {
     return this.free(objects.filter((object) => this.#waiting.has(object)));
   }
 
-  /** Drops and frees the objects of a dropped store. */
+  /** Drops and frees the objects of a dropped store. If a backup still lists it, that is left to the sweep after its keep. */
   emptyStore(store: number): Promise<void> {
     return this.#run(() => this.#repeat((change) => this.#dropFromStore(change, store)));
   }
@@ -100,9 +99,13 @@ export class ObjectReaper {
     await this.#repeat((change) => this.#dropOrphans(change));
     await this.#repeat((change) => this.#takeUpDropped(change));
     await this.#repeat(async (change) => {
-      const mark = await firstOf(change.tree.droppedStores.keys());
-      if (mark !== undefined) await this.#dropFromStore(change, Number(ObjectKey.word(mark, 0)));
-      return mark !== undefined;
+      for await (const mark of change.tree.droppedStores.keys()) {
+        const store = Number(ObjectKey.word(mark, 0));
+        if (change.keeps.hasStore(store)) continue;
+        await this.#dropFromStore(change, store);
+        return true;
+      }
+      return false;
     });
     this.#failureCount = 0;
   }
@@ -158,7 +161,8 @@ export class ObjectReaper {
   }
 
   async #dropFromStore(change: ObjectChange, store: number): Promise<boolean> {
-    const { tree } = change;
+    const { tree, keeps } = change;
+    if (keeps.hasStore(store)) return false;
     for await (const { name, object } of tree.names.scan(store)) {
       if (!change.takeStep()) return true;
       const head = await tree.head(object);

@@ -3,11 +3,19 @@
  * with its member at the latest.
  */
 import { isTemporarySnapshot } from "@holdfast/item-store/internal";
-import { type BaseRecord, DatasetSection, type DatasetTree } from "@holdfast/volume/internal";
+import {
+  BACKUP_SNAPSHOT,
+  type BaseRecord,
+  DatasetSection,
+  type DatasetTree,
+  isBackupBase,
+} from "@holdfast/volume/internal";
 import type { ServiceContext } from "../service.ts";
 
-/** True for a snapshot that outlasts its dataset. */
+/** True for a base that outlasts its dataset. A continuous backup reads the changes since its bookmark. */
 export async function isLingering({ bases }: DatasetTree, base: BaseRecord): Promise<boolean> {
+  if (isBackupBase(base))
+    return (await bases.get({ ...base, kind: "snapshot", name: BACKUP_SNAPSHOT })) !== undefined;
   return (
     isTemporarySnapshot(base.name) &&
     (await bases.isEphemeral(base)) &&
@@ -18,7 +26,8 @@ export async function isLingering({ bases }: DatasetTree, base: BaseRecord): Pro
 /** True if the sweep of a destroyed dataset must wait. */
 export async function hasLingering(tree: DatasetTree, dataset: bigint): Promise<boolean> {
   for (const base of await tree.bases.decidedOf(dataset)) if (await isLingering(tree, base)) return true;
-  return false;
+  const sent = await tree.bases.get({ dataset, kind: "snapshot", name: BACKUP_SNAPSHOT });
+  return sent !== undefined || (await tree.isDestroyedSinceCut(dataset));
 }
 
 /** Starts the sweeps that may have waited for the snapshots that were just destroyed. */

@@ -44,6 +44,8 @@ export class DatasetTree {
   readonly logs: TreeSection;
   /** The user-defined properties, by dataset and name. */
   readonly properties: TreeSection;
+  /** While a continuous backup takes a moment, this collects the datasets that are destroyed after its cut, without their descendants. */
+  destroyedSinceCut: Set<bigint> | undefined;
   readonly #tree: BTree;
   readonly #ledger: TreeSection;
   readonly #records: TreeSection;
@@ -186,6 +188,16 @@ export class DatasetTree {
     await this.backup.note({ type: "dataset", id: record.id });
     await this.#records.delete([record.id]);
     await this.#destroyed.put([record.id]);
+    this.destroyedSinceCut?.add(record.id);
+  }
+
+  /** True if the dataset has ended with one of {@link destroyedSinceCut}. */
+  async isDestroyedSinceCut(id: bigint): Promise<boolean> {
+    if (this.destroyedSinceCut === undefined || id === NO_PARENT) return false;
+    const record = await this.#record(id);
+    return record === undefined
+      ? this.destroyedSinceCut.has(id)
+      : await this.isDestroyedSinceCut(record.parent);
   }
 
   /** The destroyed datasets that are not forgotten yet, children first. The list of a subtree ends before a spared one. */
