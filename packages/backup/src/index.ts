@@ -4,3 +4,4 @@ export { type BackupSettings, ContinuousBackup, type Outdated, waitMsOf } from "
 export { ClaimFailedError } from "./restoring/choose-history.ts";
 export { hasBackup } from "./restoring/has-backup.ts";
 export { type FoundMoment, withMoment } from "./restoring/read-moment.ts";
+export { answerWhileStarting } from "./restoring/restore-claim.ts";

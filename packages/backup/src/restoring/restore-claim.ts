@@ -4,7 +4,7 @@
  */
 import type { Cancel, Logger } from "@holdfast/environment";
 import { backgroundClock } from "@holdfast/platform-node/internal";
-import type { AddressClaim } from "../format/claim-names.ts";
+import { type AddressClaim, parseClaim } from "../format/claim-names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
 import { giveUp, listClaims } from "../history/claims.ts";
 import { Listener, TIMES } from "../history/questions.ts";
@@ -18,7 +18,7 @@ export class RestoreClaim {
   readonly #choice: MomentChoice;
   #chosen: Promise<ChosenHistory | undefined> | undefined;
   #claim: AddressClaim | undefined;
-  #cancelLook: Cancel | undefined;
+  #stopAnswering: Cancel | undefined;
 
   constructor(access: BucketAccess & { readonly log: Logger }, choice: MomentChoice) {
     this.#access = access;
@@ -40,7 +40,7 @@ export class RestoreClaim {
   choose(): Promise<ChosenHistory | undefined> {
     return (this.#chosen ??= chooseHistory(this.#access, this.#choice, this.#access.log).then((chosen) => {
       this.#claim = chosen?.claim;
-      this.#lookLater(new Listener());
+      this.#stopAnswering = answerWhileStarting(this.#access, this.name, TIMES.lookMs);
       return chosen;
     }));
   }
@@ -49,25 +49,41 @@ export class RestoreClaim {
   async end({ isUsed }: { readonly isUsed: boolean }): Promise<void> {
     const claim = this.#claim;
     this.#claim = undefined;
-    this.#cancelLook?.();
+    this.#stopAnswering?.();
     if (claim !== undefined && !isUsed) await giveUp(this.#access, claim);
   }
+}
 
-  /** A database answers from its claim on. One that is asked to stop while it restores does so once it runs. */
-  #lookLater(listener: Listener): void {
-    const [access, claim] = [this.#access, this.#claim];
-    if (claim === undefined) return;
-    const look = async (): Promise<void> => {
-      await listener
-        .look(access, claim, async (wish) => (wish === "status" ? "busy" : "wait"))
-        .catch((err: unknown) =>
-          access.log.info(
-            { event: "backup.look-failed", err },
-            "the look at the address of the backup has failed",
-          ),
-        );
-      this.#lookLater(listener);
-    };
-    this.#cancelLook = backgroundClock.at(backgroundClock.now() + TIMES.lookMs, () => void look());
-  }
+/**
+ * Answers for the claim of a restore, until the database has a keeper. One that is asked to stop meanwhile does so once it runs.
+ *
+ * @param afterMs - The time until the first look.
+ */
+export function answerWhileStarting(
+  access: BucketAccess & { readonly log: Logger },
+  name: string | undefined,
+  afterMs: number = 0,
+): Cancel {
+  const [claim, listener] = [parseClaim(name), new Listener()];
+  if (claim === undefined) return () => {};
+  let cancelLook: Cancel | undefined;
+  const look = async (): Promise<void> => {
+    await listener
+      .look(access, claim, async (wish) => (wish === "status" ? "busy" : "wait"))
+      .catch((err: unknown) =>
+        access.log.info(
+          { event: "backup.look-failed", err },
+          "the look at the address of the backup has failed",
+        ),
+      );
+    if (cancelLook !== undefined) lookIn(TIMES.lookMs);
+  };
+  const lookIn = (ms: number): void => {
+    cancelLook = backgroundClock.at(backgroundClock.now() + ms, () => void look());
+  };
+  lookIn(afterMs);
+  return () => {
+    cancelLook?.();
+    cancelLook = undefined;
+  };
 }

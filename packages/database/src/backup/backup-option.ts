@@ -5,6 +5,7 @@ import { fileURLToPath } from "node:url";
 import type * as backupCode from "@holdfast/backup";
 import type { BackupSettings, Bucket, ContinuousBackup } from "@holdfast/backup";
 import {
+  type Cancel,
   checkBoolean,
   type Logger,
   numberIn,
@@ -56,6 +57,7 @@ export class BackupOption {
   readonly #options: ContinuousBackupOptions & { readonly log: Logger };
   #restoredMs: number | undefined;
   #claim: string | undefined;
+  #stopAnswering: Cancel | undefined;
 
   private constructor(
     code: BackupCode,
@@ -166,9 +168,13 @@ export class BackupOption {
     );
   }
 
-  /** Warns if the volume that this call has created was restored. */
+  /** Warns if the volume that this call has created was restored. Its claim is then answered for until {@link endOpening}. */
   reportRestore(): void {
     if (this.#restoredMs === undefined) return;
+    // The former owner asks at once, and takes the address back from a start that is silent for too long.
+    const access = { bucket: this.bucket, signal: new AbortController().signal, log: this.#options.log };
+    this.#stopAnswering?.();
+    this.#stopAnswering = this.#code.answerWhileStarting(access, this.#claim);
     const facts = {
       event: "backup.restored",
       address: this.bucket.address,
@@ -178,6 +184,10 @@ export class BackupOption {
       facts,
       "the database was missing or outdated, and has been restored from its backup",
     );
+  }
+
+  endOpening(): void {
+    this.#stopAnswering?.();
   }
 
   /** The backup of the volume at `url`; undefined if the address is only read. */

@@ -88,7 +88,7 @@ async function openLocation<T>(
       const database = await openWithRoom(location, allowed, (found) => {
         isFound = true;
         return openFound(found, options, backup, renewal);
-      });
+      }).finally(() => backup?.endOpening());
       if (database !== undefined) return database;
       break;
     } catch (error) {

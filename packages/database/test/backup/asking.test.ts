@@ -13,7 +13,7 @@ import { newFolder, Program } from "@holdfast/workplace";
 import { timeOptions } from "@holdfast/workplace/times";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { openHere } from "../stage.ts";
-import { CONFLICT, moveClock, send } from "./later.ts";
+import { CONFLICT, moveClock, send, SUPERSEDED } from "./later.ts";
 import { answering, backedUp, onPut, setTimes, unbind } from "./stage.ts";
 
 type Stage = Awaited<ReturnType<typeof backedUp>>;
@@ -111,6 +111,23 @@ test("a deploy that is still restoring answers, so a laptop does not take its ad
   );
 
   await expect(laptop).rejects.toThrow("is running");
+});
+
+test("a deploy that is slow to open its restored folder answers, so the old container does not take the address back", async () => {
+  const { db, files, reopen } = await answering();
+  const begin = vi.spyOn(ContinuousBackup.prototype, "begin");
+  onTestFinished(() => begin.mockRestore());
+  const answersCount = async () => (await files("talks")).filter((path) => path.includes("busy-")).length;
+  begin.mockImplementationOnce(async function (this: ContinuousBackup, ...call) {
+    const before = await answersCount();
+    await vi.waitFor(async () => expect(await answersCount()).toBeGreaterThan(before));
+    return await this.begin(...call);
+  });
+
+  const fresh = await reopen(await newFolder(), { handOver: true });
+
+  await send(fresh, "order");
+  await expect(db.get("order")).rejects.toMatchObject(SUPERSEDED);
 });
 
 test("a deploy whose restore fails releases its claim, so the former folder starts without a question", async () => {
