@@ -41,7 +41,7 @@ import { BackupSchedule, type RoundResult } from "./backup-schedule.ts";
 import { lagOf } from "./backup-status.ts";
 import { reservations, resumption } from "./continuation.ts";
 import { Followers } from "./followers.ts";
-import { homeAfter } from "./home.ts";
+import { homeAfter, isOfProgram } from "./home.ts";
 import { Moments, type TakenMoment } from "./moments.ts";
 import { type Sender, Senders } from "./senders.ts";
 import { Turns } from "./turns.ts";
@@ -290,11 +290,8 @@ export class ContinuousBackupService implements Service {
   }
 
   #setHome(home: BackupHome | undefined): void {
-    const isAttended = this.#senders.offers.some(
-      ({ wholeAddress, isHeir }) => wholeAddress !== undefined || isHeir === true,
-    );
     this.#home = home;
-    this.#followers.announce({ home, isAttended: isAttended || undefined });
+    this.#followers.announce({ home, isAttended: this.#senders.offers.some(isOfProgram) || undefined });
   }
 
   async #follow(rid: bigint, known: BackupNotice): Promise<Uint8Array> {
