@@ -5,6 +5,7 @@
 import { claimOf, MOMENTS_PER_CLAIM } from "../../src/format/claim-names.ts";
 import type { Standing } from "../../src/sending/standing.ts";
 import type { Rule } from "./rules.ts";
+import type { Bounds } from "./search.ts";
 import {
   change,
   changeDisk,
@@ -20,6 +21,7 @@ import {
   standingIn,
   type Step,
   type Task,
+  Tenure,
   type World,
   type Writes,
 } from "./world.ts";
@@ -27,11 +29,16 @@ import {
 /** The protocol, without one rule if it is a mutant. */
 export class Protocol {
   readonly #without: Rule | undefined;
-  readonly #handOver: boolean;
+  readonly #bounds: Bounds;
 
-  constructor(without: Rule | undefined, handOver: boolean) {
+  constructor(without: Rule | undefined, bounds: Bounds) {
     this.#without = without;
-    this.#handOver = handOver;
+    this.#bounds = bounds;
+  }
+
+  /** The laptop has another path than the containers, and never passes `handOver`. */
+  isLaptop(self: number): boolean {
+    return self === 2 && this.#bounds.third === "laptop";
   }
 
   /** The first request of a task. @param chosen - The moment of `--at` or `--history`. */
@@ -47,7 +54,9 @@ export class Protocol {
       case "begin":
         return isRound(task) && disk ? this.#beginRound(world, self, disk) : this.#beginClaim(world, self);
       case "ask":
-        return highest(world) < wanted ? this.#announce(world, self) : end(world, self);
+        return highest(world) < wanted && !this.#isBoundElsewhere(world, self)
+          ? this.#announce(world, self)
+          : end(world, self);
       case "claim": {
         const claims = [...world.claims, claim].sort((a, b) => b.number - a.number || a.writer - b.writer);
         return change({ ...world, claims }, self, { next: "list claims" });
@@ -73,7 +82,9 @@ export class Protocol {
           : this.#succeed(sent, self);
       }
       case "release": {
-        const released = end(disk ? release(world, disk.claim) : world, self);
+        const mayRelease =
+          disk?.claim.writer === self || !this.#has("it releases only a claim of its own file");
+        const released = end(disk && mayRelease ? release(world, disk.claim) : world, self);
         return change(released, self, { life: task === "close" ? "off" : life, isHeld: task !== "close" });
       }
     }
@@ -99,10 +110,76 @@ export class Protocol {
   }
 
   takesWrites(world: World, self: number): boolean {
-    const { disk, life, task } = databaseOf(world, self);
-    if (disk === undefined || life !== "on" || task === "close") return false;
-    if (disk.stop === "handing") return !this.#has("an owner stops its writes before it sends its rest");
+    const { disk, tenure } = databaseOf(world, self);
+    if (disk === undefined || !isOpen(world, self)) return false;
+    if (disk.stop === "handing")
+      return (
+        (tenure === Tenure.full && this.#has("it releases only after its locks have ended")) ||
+        !this.#has("an owner stops its writes before it sends its rest")
+      );
     return disk.stop === undefined || !this.#has("a database without the address refuses writes");
+  }
+
+  /** A database has a lock for as long as it can. */
+  holdsLock(world: World, self: number): boolean {
+    return isOpen(world, self) && databaseOf(world, self).tenure === Tenure.full;
+  }
+
+  takesReads(world: World, self: number): boolean {
+    return isOpen(world, self) && databaseOf(world, self).tenure !== Tenure.ended;
+  }
+
+  /** The processes obey the server's last notice. */
+  obey(world: World, self: number): World {
+    return change(world, self, { tenure: tenureOf(databaseOf(world, self).disk) });
+  }
+
+  /** Only the notices of a hand-over take time, and that matters only while owners answer in time. */
+  settle(world: World, self: number): World {
+    const { disk, life, tenure } = databaseOf(world, self);
+    const isUnaware = life === "off" && !this.#has("a process follows before it takes a call");
+    const due = isUnaware ? Tenure.full : tenureOf(disk);
+    const isLate =
+      life !== "off" && this.#bounds.isPatient && (disk?.stop === "handing" || disk?.stop === "handed");
+    return due === tenure || (isLate && due > tenure) ? world : change(world, self, { tenure: due });
+  }
+
+  /** True while the round of a hand-over, or its release, waits for the processes. */
+  awaitsProcesses(world: World, self: number): boolean {
+    const { disk, tenure } = databaseOf(world, self);
+    if (!this.#has("it releases only after its locks have ended") || tenure >= tenureOf(disk)) return false;
+    return disk?.stop === "handing" || this.#has("it releases only after its reads have ended");
+  }
+
+  /** The last process with the option closes, and a worker stays. */
+  leaveWorker(world: World, self: number): World {
+    const { disk } = databaseOf(world, self);
+    const left =
+      disk && !this.#has("it does not release while a worker stays") ? release(world, disk.claim) : world;
+    return change(left, self, { isHeir: true, isHeld: false });
+  }
+
+  /** A process with the option opens the folder. Only such a process gets the address back from another database. */
+  startWebProcess(world: World, self: number): World {
+    const { life, tenure } = databaseOf(world, self);
+    const isRefused =
+      life === "on" &&
+      tenure === Tenure.ended &&
+      !this.#has("a process with the option starts beside a worker");
+    return isRefused ? world : change(world, self, { isHeir: false });
+  }
+
+  /** A process without the option opens the folder. Undefined for the copy of one, which is then no part of the model. */
+  startWorker(world: World, self: number): World | undefined {
+    const isCopy = databaseOf(world, self).disk?.claim.writer !== self;
+    if (isCopy && this.#has("a copy of the folder contacts nothing without the option")) return undefined;
+    return this.begin(change(world, self, { isHeir: true }), self, "start");
+  }
+
+  close(world: World, self: number): World {
+    return databaseOf(world, self).isHeir && !this.#has("a process without the option sends")
+      ? change(world, self, { life: "off" })
+      : this.begin(world, self, "close");
   }
 
   /** The databases that will answer the question of this one. */
@@ -112,7 +189,10 @@ export class Protocol {
       .slice(0, this.#has("it asks each claim with the highest number") ? undefined : 1)
       .filter(({ isReleased }) => isReleased !== true);
     return [...world.databases.keys()].filter((self) => {
-      const { disk, life, task, next } = databaseOf(world, self);
+      const { disk, life, task, next, tenure } = databaseOf(world, self);
+      // To answer in time includes that the processes obey before the asker's wait ends.
+      if (life === "on" && disk?.stop === "handed" && tenure !== Tenure.ended)
+        return self !== asker && open.some(({ owner }) => owner === disk.claim.owner);
       const isStarting = !isRound(task) && (next === "list claims" || next === "read");
       const isSending = task === "close" || disk?.stop === "handing";
       const isRunning = disk !== undefined && life === "on" && !isSuperseded(disk) && !disk.isCopy;
@@ -126,7 +206,7 @@ export class Protocol {
 
   /** An owner reads a question. It is asked to stop only by a restore with `handOver`. */
   answer(world: World, self: number, asker: number): World {
-    const mayStop = this.#handOver || !this.#has("only handOver stops an owner");
+    const mayStop = this.#hasHandOver(asker) || !this.#has("only handOver stops an owner");
     if (!mayStop || databaseOf(world, asker).disk !== undefined) return end(world, asker);
     const { life, disk } = databaseOf(world, self);
     return life === "on" && disk?.stop === undefined ? changeDisk(world, self, { stop: "handing" }) : world;
@@ -137,7 +217,8 @@ export class Protocol {
     const { disk, life } = databaseOf(world, self);
     const looks = life === "on" || this.#has("an owner looks after a pause");
     const isLost = looks && disk !== undefined && !isSuperseded(disk) && hasSuccessor(world, disk);
-    return change(isLost ? changeDisk(world, self, { stop: "lost" }) : world, self, { life: "on" });
+    const awake = change(isLost ? changeDisk(world, self, { stop: "lost" }) : world, self, { life: "on" });
+    return life === "paused" ? this.obey(awake, self) : awake;
   }
 
   /** The process that sends leaves or dies, and another process of the database takes its place. */
@@ -149,7 +230,9 @@ export class Protocol {
   }
 
   /** `open` cannot reach the address, so a folder goes on as it was. */
-  startInOutage(world: World, self: number): World {
+  startInOutage(world: World, self: number): World | undefined {
+    const isCopy = databaseOf(world, self).disk?.isCopy === true;
+    if (isCopy && this.#has("nor does it start in an outage")) return undefined;
     const forgets = !this.#has("it stays stopped after a restart in an outage");
     return change(forgets ? changeDisk(world, self, { stop: undefined }) : world, self, { life: "on" });
   }
@@ -161,7 +244,9 @@ export class Protocol {
     const mayUse = databaseOf(world, self).isHeld || !this.#has("each thread writes its own claim");
     return mayUse && disk.claim.number === highest(world)
       ? save(world, self, disk)
-      : this.#announce(world, self);
+      : this.#has("a claim within a round keeps to the path too") && this.#isBoundElsewhere(world, self)
+        ? this.#sendLast(world, self, disk, "lost")
+        : this.#announce(world, self);
   }
 
   /** A database without the address sends its confirmed writes once more, under its old claim. */
@@ -188,13 +273,13 @@ export class Protocol {
   }
 
   #beginClaim(world: World, self: number): World {
-    const { disk: given, task, step } = databaseOf(world, self);
+    const { disk: given, task, step, isHeir } = databaseOf(world, self);
     const asking = change(world, self, { next: "ask", wanted: highest(world) + 1 });
     if (given === undefined) {
       const rule: Rule =
         task === "restore"
           ? "a restore for a take-over reads after its claim"
-          : this.#handOver
+          : this.#hasHandOver(self)
             ? "a draft gets the last steps"
             : "a restore reads after its claim";
       const early = change(asking, self, { step: step ?? (this.#has(rule) ? undefined : newestIn(world)) });
@@ -203,7 +288,19 @@ export class Protocol {
     if (task !== "start" && task !== "take back") return this.#announce(world, self);
     if (task === "take back" && !this.#has("a former owner takes the address back")) return end(world, self);
     const standing = this.#standing(world, this.#caughtUp(world, given));
-    if (standing === "copy") return change(end(world, self), self, { life: "on" });
+    if (standing === "copy")
+      return change(end(world, self), self, {
+        life: this.#has("a copy with the option does not start") ? "off" : "on",
+      });
+    const isOfOther = world.claims[0]?.owner !== given.claim.owner;
+    if (
+      isHeir &&
+      (standing === "behind" || (isOfOther && this.#has("it claims only above a claim of its database")))
+    )
+      return change(end(world, self), self, {
+        disk: { ...given, stop: isSuperseded(given) ? given.stop : "lost" },
+        life: "on",
+      });
     if (standing === "behind" && this.#has("a folder that lacks a change is refused"))
       return this.#refuse(world, self, given);
     const top = world.claims.filter(({ number }) => number === highest(world));
@@ -224,7 +321,7 @@ export class Protocol {
       (disk.writes === disk.moment.writes ||
         !this.#has("a folder with unsent writes is not restored again")) &&
       (leadsToNewest(world, disk.moment) || !this.#has("neither is one of another branch"));
-    const isRenewed = this.#handOver && databaseOf(world, self).task === "start" && isInBackup;
+    const isRenewed = this.#hasHandOver(self) && databaseOf(world, self).task === "start" && isInBackup;
     return change(end(world, self), self, { disk: isRenewed ? undefined : { ...disk, stop: "replaced" } });
   }
 
@@ -285,7 +382,26 @@ export class Protocol {
     const isClone =
       !isRound(task) && disk?.claim.writer !== self && this.#has("a clone claims under a new id");
     const isNew = disk === undefined || isClone || task === "end a restore" || task === "take over";
-    return { number: wanted, owner: isNew ? wanted * 3 + self : disk.claim.owner, writer: self };
+    const isCommand = !isRound(task) && task !== "start" && task !== "take back";
+    // A person runs a command on any machine.
+    const path = isCommand || this.isLaptop(self) ? "elsewhere" : "production";
+    const boundTo = isCommand && this.#has("the claim of a command binds no path") ? undefined : path;
+    return { number: wanted, owner: isNew ? wanted * 3 + self : disk.claim.owner, writer: self, boundTo };
+  }
+
+  /** True for a newcomer that the highest claim keeps out. */
+  #isBoundElsewhere(world: World, self: number): boolean {
+    const { disk } = databaseOf(world, self);
+    const path = this.isLaptop(self) ? "elsewhere" : "production";
+    if (disk?.claim.writer === self || this.#hasHandOver(self)) return false;
+    const rule: Rule = disk
+      ? "neither does a copy of the folder"
+      : "a restore at another path gets no address";
+    return (world.claims[0]?.boundTo ?? path) !== path && this.#has(rule);
+  }
+
+  #hasHandOver(self: number): boolean {
+    return this.#bounds.handOver && !this.isLaptop(self);
   }
 
   /** An end has no effect until a higher claim exists, so it needs no move of its own. */
@@ -306,6 +422,15 @@ export function end(world: World, self: number): World {
 
 export function isRound(task: Task): boolean {
   return task === "flush" || task === "hand over" || task === "close";
+}
+
+function isOpen(world: World, self: number): boolean {
+  const { life, task } = databaseOf(world, self);
+  return life === "on" && task !== "close";
+}
+
+function tenureOf(disk: Disk | undefined): number {
+  return disk?.stop === undefined ? Tenure.full : disk.stop === "handing" ? Tenure.ending : Tenure.ended;
 }
 
 function hasSuccessor({ claims: [top] }: World, { claim }: Disk): boolean {

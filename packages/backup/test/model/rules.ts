@@ -21,11 +21,17 @@ const DEPLOYS: Bounds = { ...LAPTOPS, mishapsCount: 0, handOver: true };
 const FAILED_DEPLOYS: Bounds = { ...DEPLOYS, claimsCount: 4, mishapsCount: 2, third: "none" };
 const RACES: Bounds = { ...LAPTOPS, claimsCount: 4, stepsCount: 1, mishapsCount: 0 };
 const DISK_COPIES: Bounds = { ...LAPTOPS, stepsCount: 2, third: "clone" };
+const WORKERS: Bounds = { ...DEPLOYS, stepsCount: 2, mishapsCount: 1, third: "none", hasWorkers: true };
+const COPIED_WORKERS: Bounds = { ...DISK_COPIES, mishapsCount: 0, hasWorkers: true };
+const OTHER_PATHS: Bounds = { ...DEPLOYS, stepsCount: 2, third: "laptop" };
 
 const LOST = "a flushed write is lost";
 const TWO = "two databases take writes";
 const MISSING = "a confirmed write is missing";
 const LOCKED_OUT = "the survivor is locked out";
+const STALE = "a read misses a confirmed write";
+const SEIZED = "a process without the option takes the address";
+const LAPTOP = "a laptop gets the address";
 const DISCARDED = "a start discards a write";
 
 /** Each rule, with the bounds within which a protocol without it breaks a promise. */
@@ -65,6 +71,21 @@ export const MUTANTS = {
   "a restart after a kill claims anew": [LAPTOPS, MISSING],
   "a clone asks": [DISK_COPIES, MISSING],
   "a clone claims under a new id": [DISK_COPIES, TWO],
+  "it releases only after its locks have ended": [DEPLOYS, "two databases hold one lock"],
+  "it releases only after its reads have ended": [DEPLOYS, STALE],
+  "a process follows before it takes a call": [FAILED_DEPLOYS, "two databases hold one lock"],
+  "a process without the option sends": [WORKERS, MISSING],
+  "it does not release while a worker stays": [WORKERS, MISSING],
+  "it claims only above a claim of its database": [WORKERS, SEIZED],
+  "a process with the option starts beside a worker": [WORKERS, LOCKED_OUT],
+  "a copy of the folder contacts nothing without the option": [COPIED_WORKERS, SEIZED],
+  "a restore at another path gets no address": [OTHER_PATHS, LAPTOP],
+  "neither does a copy of the folder": [OTHER_PATHS, LAPTOP],
+  "a claim within a round keeps to the path too": [OTHER_PATHS, LAPTOP],
+  "it releases only a claim of its own file": [OTHER_PATHS, MISSING],
+  "the claim of a command binds no path": [TAKE_OVERS, "the next deploy is locked out"],
+  "a copy with the option does not start": [CHOICES, "a copy confirms a write"],
+  "nor does it start in an outage": [CHOICES, "a copy confirms a write"],
 } satisfies Record<string, [Bounds, Breach]>;
 
 export type Rule = keyof typeof MUTANTS;

@@ -14,7 +14,15 @@ export interface Claim {
   /** The database that has written it. A clone has the `owner` of its original. */
   readonly writer: number;
   readonly isReleased?: boolean;
+  /** The path that a program has recorded. */
+  readonly boundTo?: Path | undefined;
 }
+
+const PATHS = [undefined, "production", "elsewhere"] as const;
+export type Path = NonNullable<(typeof PATHS)[number]>;
+
+/** What the processes of a database have last obeyed. Its handlers may hold locks while it is full, and it reads until it has ended. */
+export const Tenure = { full: 0, ending: 1, ended: 2 } as const;
 
 export interface Step {
   readonly number: number;
@@ -71,6 +79,10 @@ export interface Database {
   readonly wanted: number;
   /** The step that it is sending, or that a restore has read before its claim. */
   readonly step?: Step | undefined;
+  /** One of {@link Tenure}. It follows the stop on the disk, but not at once. */
+  readonly tenure: number;
+  /** True if none of its running processes has the option `backup`. */
+  readonly isHeir: boolean;
 }
 
 export interface World {
@@ -89,7 +101,7 @@ export interface World {
 }
 
 const BASE: Step = { number: MOMENTS_PER_CLAIM + 1, owner: 0, writer: 0, writes: 0, from: 0 };
-const FIRST: Claim = { number: 1, owner: 0, writer: 0 };
+const FIRST: Claim = { number: 1, owner: 0, writer: 0, boundTo: "production" };
 const HISTORY: History = { name: "history", id: "history", number: 1, createdMs: 0, link: undefined };
 
 /** It has each field, as each disk does. Copies of objects with one shape are several times quicker. */
@@ -101,6 +113,8 @@ export const EMPTY: Database = {
   isHeld: false,
   wanted: 0,
   step: undefined,
+  tenure: Tenure.full,
+  isHeir: false,
 };
 
 /** The first database owns the address, and the two others have empty disks. */
@@ -176,7 +190,7 @@ export function databaseOf({ databases }: World, index: number): Database {
 }
 
 export function change(world: World, self: number, changes: Partial<Database>): World {
-  const { disk, life, task, next, isHeld, wanted, step } = databaseOf(world, self);
+  const { disk, life, task, next, isHeld, wanted, step, tenure, isHeir } = databaseOf(world, self);
   const { claims, ends, steps, confirmed, flushed, givenUp, mishapsCount } = world;
   // Each move comes here, and spreads of objects with many shapes are slow.
   const databases = world.databases.slice();
@@ -188,6 +202,8 @@ export function change(world: World, self: number, changes: Partial<Database>): 
     isHeld: changes.isHeld ?? isHeld,
     wanted: changes.wanted ?? wanted,
     step: "step" in changes ? changes.step : step,
+    tenure: changes.tenure ?? tenure,
+    isHeir: changes.isHeir ?? isHeir,
   };
   return { claims, ends, steps, confirmed, flushed, givenUp, mishapsCount, databases };
 }
@@ -212,9 +228,9 @@ export function addWorld(codes: CodeLists, world: World): boolean {
   codes.push(steps.length);
   for (const claim of claims) codes.push(claimCode(claim));
   for (const step of steps) addStep(codes, step);
-  for (const { disk, life, task, next, isHeld, wanted, step } of databases) {
+  for (const { disk, life, task, next, isHeld, wanted, step, tenure, isHeir } of databases) {
     codes.push(LIVES.indexOf(life) * 100 + TASKS.indexOf(task) * 10 + REQUESTS.indexOf(next));
-    codes.push(wanted * 2 + Number(isHeld));
+    codes.push(wanted * 16 + tenure * 4 + Number(isHeir) * 2 + Number(isHeld));
     if (step === undefined) codes.push(0);
     else addStep(codes, step);
     if (disk === undefined) codes.push(0);
@@ -236,8 +252,10 @@ function addStep(codes: Codes, step: Step): void {
   codes.push(step.writes * 64 + step.owner);
 }
 
-function claimCode({ number, owner, writer, isReleased }: Claim): number {
-  return ((number * 64 + owner) * 4 + writer) * 2 + Number(isReleased === true);
+function claimCode({ number, owner, writer, isReleased, boundTo }: Claim): number {
+  return (
+    (((number * 64 + owner) * 4 + writer) * 4 + PATHS.indexOf(boundTo)) * 2 + Number(isReleased === true)
+  );
 }
 
 function shortNumber(number: number): number {
