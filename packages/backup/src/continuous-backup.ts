@@ -27,7 +27,6 @@ import { TIMES } from "./history/questions.ts";
 import { parseState, type SenderState, updateState } from "./history/sender-state.ts";
 import { surveyAddress } from "./history/survey.ts";
 import { isEndOf, takeOver } from "./history/take-over.ts";
-import { release } from "./history/talk.ts";
 import { BehindError } from "./sending/conflicts.ts";
 import { Keeper } from "./sending/keeper.ts";
 import { Ownership } from "./sending/ownership.ts";
@@ -82,6 +81,8 @@ export class ContinuousBackup {
   /** True once the check of a new address has written to the bucket. */
   #hasWritten = false;
   #disk: string | undefined;
+  /** The way to the server in the latest membership. */
+  #link: BackupParts<Member>["continuous"] | undefined;
   #active:
     | {
         readonly volume: VolumePort;
@@ -95,13 +96,17 @@ export class ContinuousBackup {
   constructor(bucket: Bucket, settings: BackupSettings) {
     this.bucket = bucket;
     this.#settings = settings;
-    this.#ownership = new Ownership(settings.url, settings.claim, settings.role === "heir");
+    this.#ownership = new Ownership(settings.url, settings.claim, {
+      isHeir: settings.role === "heir",
+      keepsToBinding: settings.role !== undefined && settings.handOver !== true,
+      places: async (signal) => (await this.#link?.stored(signal))?.home?.places ?? [],
+    });
     this.#offer = {
       ...targetOf(bucket),
       everyMs: Math.ceil(settings.everyMs ?? EVERY_MS),
       // Neither messages nor JSON can hold Infinity.
       keepMs: settings.keepMs && Math.min(Math.ceil(settings.keepMs), Number.MAX_SAFE_INTEGER),
-      place: backupPlaceOf(settings.url),
+      place: backupPlaceOf(backupLocationOf(settings.url)),
       wholeAddress: settings.role === "option" ? bucket.address : undefined,
       isHeir: settings.role === "heir" || undefined,
     };
@@ -148,11 +153,16 @@ export class ContinuousBackup {
     isNew: boolean = false,
   ): Promise<Outdated | undefined> {
     if (await isSharedDisk(this.#settings.url)) this.#disk = hexId(volume.member.fsid);
+    const link = (this.#link = (await volume.joined().backupParts()).continuous);
     await this.checkAddress(volume, signal);
     const outdated = await inTurn(volume, signal, async (): Promise<Outdated | undefined> => {
-      const isFirst = (await volume.member.status({ signal })).backup?.hasSender !== true;
-      const isCopy = (await stateOf(volume, signal)).copy === "declared";
-      const refusal = isFirst || isCopy ? await this.#admit(volume, signal) : undefined;
+      const { hasSender = false } = (await volume.member.status({ signal })).backup ?? {};
+      const { record, hasOnlyHeirs } = await link.stored(signal);
+      const { copy, supersededMs } = parseState(record?.state);
+      // Heirs cannot get a lost address back.
+      const isAwaited = hasOnlyHeirs === true && supersededMs !== undefined && this.#settings.role !== "heir";
+      const refusal =
+        !hasSender || isAwaited || copy === "declared" ? await this.#admit(volume, signal) : undefined;
       if (refusal === undefined) {
         await this.start(volume);
         return undefined;
@@ -171,9 +181,8 @@ export class ContinuousBackup {
 
   /** Resolves with the refusal, if there is one. A database that cannot reach the address goes on as it was. */
   async #admit(volume: VolumePort, signal: AbortSignal | undefined): Promise<BackupError | undefined> {
-    const { continuous } = await volume.joined().backupParts();
-    const [{ record, home }, { role, handOver, log }] = [await continuous.stored(signal), this.#settings];
-    const state = parseState(record?.state);
+    const [{ continuous }, state] = [await volume.joined().backupParts(), await stateOf(volume, signal)];
+    const { role, log } = this.#settings;
     const look = this.#access(signalWithin(CHECK_TIMEOUT_MS, signal));
     const store = (next: SenderState): Promise<unknown> =>
       unlessCode(
@@ -187,12 +196,11 @@ export class ContinuousBackup {
           cause,
         });
       });
-      const admission = {
-        isLazy: this.#offer.everyMs === 0,
-        isAtHome: home?.places.includes(backupPlaceOf(this.#settings.url)) === true,
-        keepsToBinding: role !== undefined && handOver !== true,
-      };
-      await store(await this.#ownership.admit({ ...this.#access(signal), log }, state, admission));
+      await store(
+        await this.#ownership.admit({ ...this.#access(signal), log }, state, {
+          isLazy: this.#offer.everyMs === 0,
+        }),
+      );
       return undefined;
     } catch (error) {
       if (error instanceof AddressTakenError || error instanceof BehindError) {
@@ -285,6 +293,7 @@ export class ContinuousBackup {
     const [link, ownership, offer] = [parts.continuous, this.#ownership, this.#offer];
     const common = { ownership, offer, access, log, flush: () => flushBackup(volume, "all", stop.signal) };
     const sender = new Sender({ ...common, parts, url });
+    this.#link = link;
     link.setSender(sender);
     const keeper = isKept ? new Keeper({ ...common, link, lookMs: lookMsOf(offer) }) : undefined;
     this.#active = { volume, parts, sender, keeper, stop };
@@ -350,8 +359,8 @@ export class ContinuousBackup {
         const isLast = await parts.continuous.withdraw(signal);
         const state = await stateOf(volume, signal);
         const claim = isLast && state.supersededMs === undefined ? parseClaim(state.claim) : undefined;
-        this.#ownership.held = undefined;
-        if (claim !== undefined) await release(this.#access(signal), claim);
+        using _ = defer(() => (this.#ownership.held = undefined));
+        if (claim !== undefined) await this.#ownership.release(this.#access(signal), claim);
       });
     } catch (err) {
       if (!(err instanceof HoldfastError) && !signal.aborted) throw err;

@@ -218,8 +218,9 @@ export async function oldClaimKeys(access: BucketAccess, below: number): Promise
   if (below <= 1) return [];
   const claims = await listClaims(access, 0);
   const old = claims.slice(RECENT_COUNT).filter(({ number }) => number < below);
-  const keys = old.flatMap((claim) => [releaseKey(claim), CLAIMS + claim.name]);
   const owners = new Set(claims.slice(0, claims.length - old.length).map(({ owner }) => owner));
+  const releases = old.filter(({ owner }) => owners.has(owner)).map(releaseKey);
+  const keys = [...releases, ...old.map(({ name }) => CLAIMS + name)];
   for (const owner of new Set(old.map((claim) => claim.owner)).difference(owners))
     for await (const { key } of access.bucket.list(`${TALKS}${owner}/`, access)) keys.unshift(key);
   return keys;

@@ -12,7 +12,7 @@ import { AddressTakenError, awaitVacancy, listClaims, warnOfSilence } from "../h
 import { readClaim } from "../history/origins.ts";
 import { type Answer, Listener, TIMES, type Wish } from "../history/questions.ts";
 import { parseState, type SenderState, type StateLink, updateState } from "../history/sender-state.ts";
-import { hasReleased, release } from "../history/talk.ts";
+import { hasReleased } from "../history/talk.ts";
 import { BehindError } from "./conflicts.ts";
 import { Reclaims } from "./reclaims.ts";
 import type { SenderParts } from "./sender.ts";
@@ -139,7 +139,7 @@ export class Keeper {
 
   /** The server lets the handlers end, and stops the writes before it begins a round. So one round sends all that was confirmed. If it fails, the database goes on. */
   async #handOver(): Promise<void> {
-    const { access, flush, log } = this.#parts;
+    const { access, ownership, flush, log } = this.#parts;
     try {
       await flush();
     } catch (error) {
@@ -150,7 +150,7 @@ export class Keeper {
     const handed = await this.#update(whileHanding({ stop: "handed", supersededMs: wallMs() }));
     const claim = parseClaim(handed?.claim);
     if (claim === undefined) return;
-    await release(access, claim);
+    await ownership.release(access, claim);
     log.warn(
       { event: "backup.handed-over" },
       "another database has asked for the address of the backup, so this one has ended",
@@ -177,7 +177,7 @@ export class Keeper {
     if (state.stop === "handed" && isUnclaimed && ageMs < access.waitMs) {
       // The release may have failed, or the process that has handed over may have closed before it.
       const [claim] = claims;
-      if (claim !== undefined && !(await hasReleased(access, claim))) await release(access, claim);
+      if (claim !== undefined && !(await hasReleased(access, claim))) await ownership.release(access, claim);
       return;
     }
     if (state.stop === undefined || (state.stop === "handed" && !isUnclaimed))

@@ -2,8 +2,8 @@
  * One thread's ownership of an address. The thread confirms steps only under a claim that it has written itself. The
  * claim that is stored in the volume is not enough, because a clone of the disk has that claim too.
  */
-import { hostname } from "node:os";
 import { pathOperand } from "@holdfast/environment/internal";
+import { backupPlaceOf } from "@holdfast/volume-node/light";
 import {
   type AddressClaim,
   claimOf,
@@ -27,7 +27,7 @@ import {
 import { readClaim } from "../history/origins.ts";
 import type { SenderState } from "../history/sender-state.ts";
 import { hasLaterBase } from "../history/survey.ts";
-import { hasReleased } from "../history/talk.ts";
+import { hasReleased, release } from "../history/talk.ts";
 import { BehindError, conflictOf } from "./conflicts.ts";
 import { findPosition, type Position } from "./position.ts";
 
@@ -47,10 +47,16 @@ export interface Admission {
   readonly isLazy?: boolean;
   /** A claim whose database has just been asked, and was silent. */
   readonly silent?: AddressClaim | undefined;
-  /** True if the volume records this host and location as those of one of its senders. */
-  readonly isAtHome?: boolean;
+}
+
+/** The rights of a thread, and what its volume knows. */
+export interface Bearing {
+  /** True for a program without the option. It never takes the address from another database. */
+  readonly isHeir?: boolean;
   /** True if the database is refused at an address that is bound to another location. */
   readonly keepsToBinding?: boolean;
+  /** The places that the volume records for its senders. */
+  readonly places?: (signal: AbortSignal) => Promise<readonly string[]>;
 }
 
 /** A database's state, and its position at the last listing. */
@@ -64,7 +70,6 @@ interface Claiming extends Sight {
   /** True if the database takes writes. It then answers also for a claim whose attempt has failed, and does not release it. */
   readonly isRunning?: boolean;
   readonly isClone?: boolean;
-  readonly ifMoved?: readonly string[] | undefined;
 }
 
 /** The claims of one thread for one volume. */
@@ -72,14 +77,13 @@ export class Ownership {
   /** The name of the last claim that this thread has written. */
   held: string | undefined;
   readonly #url: string;
-  readonly #isHeir: boolean;
+  readonly #bearing: Bearing;
   /** The id of the last branch for which this thread has written a note. */
   #branch: string | undefined;
 
-  /** @param isHeir - True for a program without the option. It never takes the address from another database. */
-  constructor(url: string, held: string | undefined, isHeir: boolean = false) {
+  constructor(url: string, held: string | undefined, bearing: Bearing = {}) {
     this.#url = url;
-    this.#isHeir = isHeir;
+    this.#bearing = bearing;
     this.held = held;
   }
 
@@ -92,8 +96,7 @@ export class Ownership {
    *
    * @throws {@link AddressTakenError}, {@link BehindError}
    */
-  admit(access: BucketAccess, given: SenderState, admission: Admission): Promise<SenderState> {
-    const { isLazy, silent, isAtHome = false, keepsToBinding = false } = admission;
+  admit(access: BucketAccess, given: SenderState, { isLazy, silent }: Admission): Promise<SenderState> {
     const hadLost = (given.supersededMs ?? given.stop) !== undefined;
     return untilClaimed(access, async () => {
       const sight = await this.#catchUp(access, { ...given, supersededMs: undefined, stop: undefined });
@@ -101,13 +104,11 @@ export class Ownership {
       if (found.standing === "copy" && access.isBound !== true) return given;
       const [highest] = found.claims;
       const isOfOther = highest !== undefined && highest.owner !== this.#ownerOf(state);
-      if (found.standing === "copy" || (this.#isHeir && isOfOther))
+      if (found.standing === "copy" || (this.#bearing.isHeir === true && isOfOther))
         throw new AddressTakenError(
           conflictOf(access, found, this.#url)?.message ?? "another database has the address",
         );
-      const isOfThisFile = (claim: AddressClaim): Promise<boolean> =>
-        this.#isOfThisFile(access, claim, { ...sight, isAtHome });
-      const isOwn = highest !== undefined && (await isOfThisFile(highest));
+      const isOwn = highest !== undefined && (await this.#isOfThisFile(access, highest, sight));
       // The claim of a killed process is not used again: an asker may just have found it silent.
       const isKept =
         isOwn &&
@@ -117,14 +118,10 @@ export class Ownership {
       if (isKept) return { ...state, ...found.file };
       // A clone of the disk claims under a new id, so that its original knows that it has lost the address.
       const last = isOwn ? undefined : found.claims.find(({ name }) => name === state.claim);
-      const isClone = last !== undefined && !(await isOfThisFile(last));
-      const isNewcomer = keepsToBinding && !isOwn && (last === undefined || isClone);
-      const ifMoved = isNewcomer
-        ? ["holdfast", "backup", pathOperand(access.location ?? this.#url), access.bucket.address]
-        : undefined;
+      const isClone = last !== undefined && !(await this.#isOfThisFile(access, last, sight));
       const needsAnswer = (claim: AddressClaim): boolean =>
         claim.name !== silent?.name && !(isOwn && claim === highest);
-      const after = await this.#claim(access, { state, found, needsAnswer, isClone, ifMoved });
+      const after = await this.#claim(access, { state, found, needsAnswer, isClone });
       if (after === undefined) return undefined;
       // A number without a moment makes the next round send a step, even an empty one. So no late step of the database
       // that had the address in between can displace this one's.
@@ -172,6 +169,11 @@ export class Ownership {
     if ((await listClaims(access))[0]?.number !== claim.number) throw new NewClaimError(access);
   }
 
+  /** Releases the database's claim. A copy that has started in an outage has that of its original, which may be running. */
+  async release(access: BucketAccess, claim: AddressClaim): Promise<void> {
+    if (await this.#isFromHere(access, claim)) await release(access, claim);
+  }
+
   /** Claims within a round. Only a database that has never had the address finds another one to ask. */
   async #renew(access: BucketAccess, state: SenderState, found: Position): Promise<Position> {
     const needsAnswer = ({ owner }: AddressClaim): boolean => owner !== this.#ownerOf(state);
@@ -191,10 +193,15 @@ export class Ownership {
    */
   async #claim(
     access: BucketAccess,
-    { state, found, needsAnswer, isRunning, isClone, ifMoved }: Claiming,
+    { state, found, needsAnswer, isRunning, isClone }: Claiming,
   ): Promise<(Sight & { readonly claim: AddressClaim }) | undefined> {
     const above = Math.max(claimOf(found.survey.main?.newest), claimOf({ number: state.lastNumber ?? 0 }));
     const owner = (isClone === true ? undefined : this.#ownerOf(state)) ?? newOwner();
+    const command = ["holdfast", "backup", pathOperand(access.location ?? this.#url), access.bucket.address];
+    // A start in an outage has skipped this check, so each claim makes it.
+    const isNewcomer =
+      this.#bearing.keepsToBinding === true && !(await this.#hasClaimed(access, { state, found }));
+    const ifMoved = isNewcomer ? command : undefined;
     const claim = await claimAbove(access, found.claims, {
       owner,
       above,
@@ -240,19 +247,31 @@ export class Ownership {
     return await this.#catchUp(access, { ...state, moment: name, lastNumber: number });
   }
 
+  /** True if this very file has written the highest claim, or the last one that it knows. */
+  async #hasClaimed(access: BucketAccess, sight: Sight): Promise<boolean> {
+    for (const [rank, claim] of sight.found.claims.entries())
+      if (
+        (rank === 0 || claim.name === sight.state.claim) &&
+        (await this.#isOfThisFile(access, claim, sight))
+      )
+        return true;
+    return false;
+  }
+
   /** True if this very file has written the claim, so that nobody else can be running under it. */
-  async #isOfThisFile(
-    access: BucketAccess,
-    claim: AddressClaim,
-    { state, found, isAtHome }: Sight & Admission,
-  ): Promise<boolean> {
+  async #isOfThisFile(access: BucketAccess, claim: AddressClaim, { state, found }: Sight): Promise<boolean> {
+    const isOfFile =
+      claim.owner === this.#ownerOf(state) && (state.inode ?? found.file.inode) === found.file.inode;
+    return claim.name === this.held || (isOfFile && (await this.#isFromHere(access, claim)));
+  }
+
+  /** True if the claim was written at this place, or at another host of the same disk. The volume of a clone does not know both. */
+  async #isFromHere(access: BucketAccess, claim: AddressClaim): Promise<boolean> {
     if (claim.name === this.held) return true;
-    if (claim.owner !== this.#ownerOf(state) || (state.inode ?? found.file.inode) !== found.file.inode)
-      return false;
-    // The hosts of a shared disk are one database. A clone of the disk runs at a place that the volume does not know.
-    if (isAtHome === true && claim.name === state.claim) return true;
-    const { host, location } = await readClaim(access, claim);
-    return host === hostname() && location === access.location;
+    const { host = "", location } = await readClaim(access, claim);
+    const [there, here] = [backupPlaceOf(location, host), backupPlaceOf(access.location)];
+    const places = there === here ? [here] : ((await this.#bearing.places?.(access.signal)) ?? []);
+    return places.includes(there) && places.includes(here);
   }
 
   #ownerOf(state: SenderState): string | undefined {

@@ -409,13 +409,15 @@ export class Sender implements BackupSender {
    * changes in more than its times.
    */
   #report(error: unknown): BackupOutcome {
-    const problem = problemOf(error);
-    if (
-      problem.code !== this.#warnedOf?.code ||
-      (problem.code === CONFLICT && withoutTimes(problem) !== withoutTimes(this.#warnedOf))
-    )
-      this.#parts.log.warn(
-        { event: "backup.failed", err: error, ...(this.offer.isHeir === true && { note: HEIR_NOTE }) },
+    const [problem, { log }] = [problemOf(error), this.#parts];
+    const isNew = problem.code !== this.#warnedOf?.code;
+    const facts = { event: "backup.failed", err: error };
+    if (problem.code === CONFLICT) {
+      if (isNew || withoutTimes(problem) !== withoutTimes(this.#warnedOf ?? problem))
+        log.warn(facts, "another database has the address of the backup");
+    } else if (isNew)
+      log.warn(
+        { ...facts, ...(this.offer.isHeir === true && { note: HEIR_NOTE }) },
         "the backup fails, so a restore would lack the latest writes",
       );
     this.#warnedOf = problem;

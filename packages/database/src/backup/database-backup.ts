@@ -6,7 +6,12 @@ import type { ContinuousBackup, Outdated } from "@holdfast/backup";
 import { defer, type Logger, Mutex } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
 import type { VolumePort } from "@holdfast/volume-node/internal";
-import { backupPlaceOf, isSharedDisk, type LastingVolume } from "@holdfast/volume-node/light";
+import {
+  backupLocationOf,
+  backupPlaceOf,
+  isSharedDisk,
+  type LastingVolume,
+} from "@holdfast/volume-node/light";
 import { type BackupHome, type BackupNotice, ClosedError } from "@holdfast/volume/internal";
 import type { FoundVolume } from "../opening/location.ts";
 import { BackupOption } from "./backup-option.ts";
@@ -129,7 +134,9 @@ export class DatabaseBackup {
     const [{ home, isAttended }, { url }] = [this.#notice, this.#site.found];
     if (home?.address === undefined) return undefined;
     const isOwn =
-      isAttended === true || home.places.includes(backupPlaceOf(url)) || (await isSharedDisk(url));
+      isAttended === true ||
+      home.places.includes(backupPlaceOf(backupLocationOf(url))) ||
+      (await isSharedDisk(url));
     return isOwn ? home : undefined;
   }
 

@@ -9,7 +9,7 @@ import { newFolder, Program } from "@holdfast/workplace";
 import { expect, inject, test } from "vitest";
 import { openHere } from "../stage.ts";
 import { CONFLICT, send, SUPERSEDED } from "./later.ts";
-import { backedUp } from "./stage.ts";
+import { answering, backedUp } from "./stage.ts";
 
 const QUIET = { volume: { log: SILENT_LOGGER } };
 
@@ -178,6 +178,56 @@ test.each(["is missing", "has moved"])(
     const moved = await start();
     await send(moved, "next");
     expect(await moved.get("order")).toBe(true);
+  },
+);
+
+/** A copy of the folder that has started with the option while the address could not be reached. */
+async function offlineCopy({ folder, address }: Awaited<ReturnType<typeof backedUp>>) {
+  const laptop = await newFolder();
+  await cp(folder, laptop, { recursive: true });
+  await rename(address, `${address}-away`);
+  const copy = await openHere(laptop, { ...QUIET, backup: { address, everyMs: 5000 } });
+  await rename(`${address}-away`, address);
+  return copy;
+}
+
+test("a laptop that has started offline does not replace a production that is closed", async () => {
+  const stage = await answering();
+  await stage.db.close();
+  const [before, copy] = [await stage.files(), await offlineCopy(stage)];
+
+  await expect(send(copy, "test")).rejects.toMatchObject(CONFLICT);
+
+  await expect(copy.get("test")).rejects.toMatchObject(SUPERSEDED);
+  await copy.close();
+  expect(await stage.files()).toEqual(before);
+});
+
+test("a laptop that has started offline does not release the address of production", async () => {
+  const stage = await backedUp();
+  await stage.db.close();
+  for (const release of await stage.files("talks")) await rm(release);
+
+  await (await offlineCopy(stage)).close();
+
+  expect(await stage.files("talks")).toEqual([]);
+});
+
+test(
+  "after a failed deploy, the web process starts again beside a worker without the option",
+  { tags: "long" },
+  async () => {
+    const { db, folder, reopen, restored } = await backedUp({ everyMs: 5000 });
+    const finish = await worker(folder);
+    await db.close();
+    await (await reopen(await newFolder(), { handOver: true })).close();
+
+    await send(await reopen(), "order");
+
+    expect([await finish(), await (await restored()).getMany(["order", "result"])]).toEqual([
+      0,
+      [true, true],
+    ]);
   },
 );
 

@@ -3,6 +3,7 @@ import { backgroundClock, nodeClock } from "@holdfast/platform-node/internal";
 import { Program } from "@holdfast/workplace";
 import { expect, onTestFinished, vi } from "vitest";
 import type { Database } from "../../src/index.ts";
+import { unbind } from "./stage.ts";
 
 export const CONFLICT: { code: string; message: unknown } = {
   code: "ERR_HOLDFAST_BACKUP_CONFLICT",
@@ -24,6 +25,7 @@ export async function sendLater(
   minutes: number,
   key: string,
 ): Promise<string | undefined> {
+  await unbind(address);
   const program = new Program(
     folder,
     `process.removeAllListeners("warning");

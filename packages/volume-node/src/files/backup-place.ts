@@ -14,10 +14,9 @@ export function backupLocationOf(url: string): string {
   return withoutSecrets(devicePath(url) === url ? resolve(url) : url);
 }
 
-/** A hash of this host's name and the location. */
-export function backupPlaceOf(url: string): string {
-  const hash = createHash("sha256").update(`${hostname()}\n${backupLocationOf(url)}`);
-  return hash.digest("hex").slice(0, BACKUP_PLACE_LENGTH);
+/** A hash of a host's name and a result of {@link backupLocationOf}. */
+export function backupPlaceOf(location: string | undefined, host: string = hostname()): string {
+  return createHash("sha256").update(`${host}\n${location}`).digest("hex").slice(0, BACKUP_PLACE_LENGTH);
 }
 
 /** True for a disk, an export, or a file on a network file system. Such a volume is one database, whichever host opens it. */

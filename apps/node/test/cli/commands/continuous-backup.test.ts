@@ -313,7 +313,7 @@ test("a time before the take-over of a database without data does not give the o
 });
 
 test.each(["--at", "--history"])(
-  "a folder from %s is a copy: it takes writes and sends nothing, until the command in its error is run",
+  "a folder from %s is a copy: it is refused with the option, and sends nothing without, until the command in its error is run",
   async (flag) => {
     const { db, address, reopen, files } = await threeSteps();
     const [folder, before, [{ id, ranges }]] = [
@@ -324,20 +324,17 @@ test.each(["--at", "--history"])(
     const choice = flag === "--at" ? new Date(ranges.at(-1).lastMs - 1).toISOString() : id;
     await json("restore", address, `${folder}/`, flag, choice);
 
-    let laptop = await reopen(folder);
-    await laptop.put("n", 8);
-    await expect(laptop.flushBackup()).rejects.toThrow("this database is a copy");
-    await laptop.close();
-    laptop = await reopen(folder);
+    const refusal = await reopen(folder).then(String, String);
+    expect(refusal).toContain("this database is a copy");
+    const laptop = await openHere(folder, { volume: { log: SILENT_LOGGER } });
     await laptop.put("n", 9);
-    const refusal = await laptop.flushBackup().then(String, String);
     expect([await files(), await files("talks")]).toEqual([before, []]);
     await db.put("n", 4);
     await db.close();
     expect(await restored(address)).toBe(4);
 
     await json(...commandsIn(refusal).flat());
-    await laptop.flushBackup();
+    await (await reopen(folder)).flushBackup();
     expect(await restored(address)).toBe(9);
   },
 );
@@ -354,10 +351,10 @@ test("beside a program that sends, the command flushes, and cannot redirect or e
 });
 
 test("a backup without a sender is a problem until it is forgotten, and its lag shows at rest", async () => {
-  const { db, folder } = await backedUp();
+  const { db, folder, address } = await backedUp();
   await db.close();
   expect(await json("status", folder)).toMatchObject({ isHealthy: true, backup: { lagMs: 0 } });
-  const plain = await openHere(folder);
+  const plain = await openHere(folder, { backup: { address, restoreOnly: true } });
   await plain.put("n", 1);
   expect((await plain.status()).problems).toEqual([expect.stringContaining(`${folder} --forget`)]);
   await plain.close();
