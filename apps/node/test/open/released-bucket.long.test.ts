@@ -50,6 +50,14 @@ async function folderOf(name: string): Promise<string> {
   return folder;
 }
 
+/** Its path differs from that of the last owner, so it needs `handOver`. */
+async function successorAt(address: string) {
+  return await openHere(await newFolder(), {
+    backup: { address, handOver: true },
+    volume: { log: SILENT_LOGGER },
+  });
+}
+
 test.each([
   ["0.3.0", "all files", /^$/, 34],
   ["0.3.0", "the first history", /follows/, 33],
@@ -84,7 +92,7 @@ test.each(["0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"])(
     await db.flushBackup();
     await db.close();
 
-    expect(await (await openHere(await newFolder(), { backup })).get("count")).toBe(35);
+    expect(await (await successorAt(backup)).get("count")).toBe(35);
   },
 );
 
@@ -106,7 +114,7 @@ test.each(["0.5.0", "0.6.0"])(
 
     const access = { bucket: await openBucket(backup), signal: new AbortController().signal };
     expect(await verifyMoments(access)).toMatchObject([{ role: "main", problems: [] }]);
-    expect(await (await openHere(await newFolder(), { backup })).get("count")).toBe(35);
+    expect(await (await successorAt(backup)).get("count")).toBe(35);
   },
 );
 
@@ -126,10 +134,7 @@ test.each([
     await db.flushBackup();
     await db.close();
 
-    expect(await (await openHere(await newFolder(), { backup: address })).getMany([key, "order"])).toEqual([
-      value,
-      1,
-    ]);
+    expect(await (await successorAt(address)).getMany([key, "order"])).toEqual([value, 1]);
   },
 );
 
@@ -147,7 +152,7 @@ test("a restored database continues a chain of format 6, without the items of it
   await db.close();
 
   expect(bases()).toEqual(before);
-  const heir = await openHere(await newFolder(), { backup });
+  const heir = await successorAt(backup);
   expect(await all((await heir.dataset("new")).scan())).toMatchObject([{ key: "only" }]);
   expect(await text((await heir.objects("files")).stream("log"))).toMatch(/xend today$/);
   expect(await text((await heir.objects("files")).stream("new"))).toBe("bytes");
@@ -279,7 +284,7 @@ describe.each(["0.7.0"])("after a hand-over of release %s", (release) => {
     await db.flushBackup();
     await db.close();
 
-    const heir = await openHere(await newFolder(), { backup: address, ...QUIET });
+    const heir = await successorAt(address);
     expect(await heir.getMany([...KEYS, "order"])).toEqual([...SUCCESSOR, 1]);
   });
 
@@ -290,12 +295,12 @@ describe.each(["0.7.0"])("after a hand-over of release %s", (release) => {
   });
 
   test.each(["former", "superseded"])(
-    "the %s folder reads but refuses writes, also without a backup",
+    "the %s folder has ended, also without a backup, and opens only for reading",
     async (name) => {
-      const db = await openHere(await folderOf(`${release}/${name}.hf`), QUIET);
+      const folder = await folderOf(`${release}/${name}.hf`);
 
-      expect(await db.get("writer")).toBe(name);
-      await expect(db.put("order", 1)).rejects.toMatchObject({ code: "ERR_HOLDFAST_SUPERSEDED" });
+      await expect(openHere(folder, QUIET)).rejects.toMatchObject({ code: "ERR_HOLDFAST_SUPERSEDED" });
+      expect(await (await openHere(folder, { readOnly: true, ...QUIET })).get("writer")).toBe(name);
     },
   );
 });
