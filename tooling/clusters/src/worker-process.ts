@@ -99,7 +99,7 @@ function logOf(member: string): Logger {
 async function backupOf(member: string, { backup, url }: Settings): Promise<ContinuousBackup | undefined> {
   if (backup === undefined) return undefined;
   const code = await import("@holdfast/backup");
-  const settings = { url, log: logOf(member), closeTimeoutMs: TIMES.openTimeoutMs };
+  const settings = { url, log: logOf(member), closeTimeoutMs: TIMES.openTimeoutMs, role: "option" } as const;
   return new code.ContinuousBackup(await code.openBucket(backup, { database: url }), settings);
 }
 

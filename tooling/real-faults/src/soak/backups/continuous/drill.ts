@@ -167,7 +167,7 @@ export class Drill {
     await this.#restore();
   }
 
-  /** The copy is restored from the bucket, or made from the file. It is refused unless it is declared, and then it sends nothing. */
+  /** The copy is restored from the bucket, or made from the file. It is refused, whether it is declared or not. */
   async #copy(): Promise<void> {
     const [service, folder] = [this.#service, join(this.#options.directory, "copy")];
     const [guest, isOfFile] = [service.actor(GUEST), this.#dice.oneIn(2)];
@@ -178,16 +178,8 @@ export class Drill {
     else await guest.call("restoreToKeep", folder);
     await this.#work();
     const backup = { ...this.#backup, keepMs: 0 };
-    if (isOfFile && this.#dice.oneIn(2)) {
-      await guest.call("open", folder, backup, { isCopy: true });
-      await guest.call("write", {
-        type: "transaction",
-        edits: [{ dataset: "main", key: "copy", value: "own" }],
-      });
-      await rejects(guest.call("flush"), CONFLICT);
-      await guest.call("close");
-      if (this.#bucket.lastAuthor === GUEST) throw new Error("a declared copy has changed a history");
-    } else await rejects(guest.call("open", folder, backup), CONFLICT);
+    await rejects(guest.call("open", folder, backup, { isCopy: isOfFile && this.#dice.oneIn(2) }), CONFLICT);
+    if (this.#bucket.lastAuthor === GUEST) throw new Error("a copy has changed a history");
     await this.#work();
     await this.#restore();
   }

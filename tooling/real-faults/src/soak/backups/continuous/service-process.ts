@@ -22,11 +22,8 @@ export interface Restored {
 
 /** What the drill asks of a process. */
 export interface ServiceCalls {
-  open(
-    folder: string,
-    backup: ContinuousBackupOptions | undefined,
-    more?: { isCopy: boolean },
-  ): Promise<void>;
+  /** Without `backup`, it would send to the address that the volume records, and bypass the drill. */
+  open(folder: string, backup: ContinuousBackupOptions, more?: { isCopy: boolean }): Promise<void>;
   moveClocks(move: ClockMove): Promise<void>;
   problems(): Promise<readonly string[]>;
   /** As `holdfast restore`. */
@@ -60,8 +57,8 @@ let db: Database;
 const service: ServiceCalls = {
   async open(folder, backup, more) {
     await divertBuckets();
-    Object.assign(TIMES, { lookMs: LOOK_MS / Math.max(1, (backup?.everyMs ?? 0) / 5000), pollMs: 50 });
-    db = await open(folder, { ...(backup && { backup }), volume: { ...volume, ...more } });
+    Object.assign(TIMES, { lookMs: LOOK_MS / Math.max(1, (backup.everyMs ?? 0) / 5000), pollMs: 50 });
+    db = await open(folder, { backup, volume: { ...volume, ...more } });
   },
   moveClocks: async (move) => moveClocks(move),
   problems: async () => (await db.status()).problems,

@@ -24,6 +24,7 @@ export interface MachineSite {
   readonly ledger: Ledger;
   readonly disturbed: Set<Machine>;
   readonly passedMs: number;
+  path: string;
   newMachine(): Machine;
   borrow(machine: Machine): Actor;
   release(actor: Actor): void;
@@ -46,10 +47,11 @@ export class Machine {
   readonly processes: Actor[] = [];
   readonly #site: MachineSite;
 
-  constructor(site: MachineSite, name: string) {
+  /** @param path - Where it mounts its disk. The name of its folder ends with that. */
+  constructor(site: MachineSite, name: string, path: string) {
     this.#site = site;
     this.name = name;
-    this.folder = join(site.options.directory, name);
+    this.folder = join(site.options.directory, `${name}@${path}`);
   }
 
   get file(): string {
@@ -103,7 +105,7 @@ export class Machine {
     this.processes.push(actor);
     this.hear();
     await this.setClocks(0);
-    await actor.call("open", this.folder, role === "sender" ? this.#site.backup : undefined);
+    await actor.call("open", this.folder, { ...this.#site.backup, restoreOnly: role === "no sender" });
     return actor;
   }
 
@@ -189,8 +191,9 @@ export class Machine {
     return clone;
   }
 
-  /** Afterwards it counts as a clone of the disk that has written its claim. */
+  /** Afterwards it counts as a clone of the disk that has written its claim. Later deploys use the new path. */
   async move(): Promise<void> {
+    this.#site.path += "-moved";
     await rename(this.folder, (this.folder += "-moved"));
   }
 

@@ -34,6 +34,7 @@ export const SCENES: readonly [Scene, ...Scene[]] = [
   ["hand-overs with a bad request", handOverWithFault],
   ["pods that restart after a failed deploy", restartedPod],
   ["deploys after a stop", deployAfterStop],
+  ["laptops while the service is closed", laptopWhileClosed],
   ["double deploys", doubleDeploy],
   ["overtaken restores", overtakenRestore],
   ["stale disks", staleDisk],
@@ -73,6 +74,12 @@ function end(site: Site, machine: Machine): Promise<void> {
 async function startBeside(site: Site, owner: Machine): Promise<Outcome> {
   await site.race(working(owner), () => mustNotStart(site.newMachine()));
   return { owner };
+}
+
+async function laptopWhileClosed(site: Site, old: Machine): Promise<Outcome> {
+  await end(site, old);
+  await mustNotStart(site.newMachine("laptop"));
+  return { owner: await site.started() };
 }
 
 async function deployAfterStop(site: Site, old: Machine): Promise<Outcome> {
@@ -307,11 +314,10 @@ async function declaredCopy(site: Site, old: Machine): Promise<Outcome> {
   if (owner !== old) await owner.stop();
   const copy = await owner.clone();
   await owner.start();
-  await copy.start({ isCopy: true });
-  await mustNotOwn(copy);
-  await restart(site, copy);
-  await mustNotOwn(copy);
-  await copy.stop();
+  await mustNotStart(copy, { isCopy: true });
+  if (site.dice.oneIn(2)) await owner.stop();
+  await mustNotStart(copy, site.dice.oneIn(2) ? HAND_OVER : {});
+  if (owner.processes.length === 0) await owner.start();
   if (site.bucket.lastAuthor === copy.name) throw new Error("a declared copy has changed a history");
   return { owner };
 }
@@ -356,7 +362,8 @@ async function staging(site: Site, owner: Machine): Promise<Outcome> {
 
 async function restart(site: Site, owner: Machine): Promise<Outcome> {
   await end(site, owner);
-  if (site.dice.oneIn(2)) await owner.move();
-  await owner.start();
+  const isMoved = site.dice.oneIn(2);
+  if (isMoved) await owner.move().then(() => mustNotStart(owner));
+  await owner.start({ handOver: isMoved });
   return { owner };
 }

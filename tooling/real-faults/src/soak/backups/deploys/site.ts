@@ -22,6 +22,8 @@ export const FOREVER_MS: number = 10_000 * DAY_MS;
 /** It makes the interval about a day, so that only the drill begins rounds. The wait for an answer grows with it, so no running owner is late. */
 const STRETCH = 2 ** 14;
 
+const QUESTION = /^(talks\/.*\/)(?:status|stop)-/;
+
 /** A call of one machine, and the patterns of the requests at which it may be overtaken. */
 export interface Racer {
   readonly machine: Machine;
@@ -41,6 +43,8 @@ export class Site implements MachineSite {
   /** The machines of which a request has failed. */
   readonly disturbed: Set<Machine> = new Set();
   passedMs = 0;
+  /** Where the containers of the service mount their disks. */
+  path = "data";
   /** The number of questions that have met silence. */
   silencesCount = 0;
   /** The id in each machine's last claim. */
@@ -70,8 +74,8 @@ export class Site implements MachineSite {
     };
   }
 
-  newMachine(): Machine {
-    const machine = new Machine(this, `m${(this.#machinesCount += 1)}`);
+  newMachine(path: string = this.path): Machine {
+    const machine = new Machine(this, `m${(this.#machinesCount += 1)}`, path);
     if (this.hasWrongClocks) machine.skewMs = this.anySkewMs();
     return machine;
   }
@@ -151,21 +155,38 @@ export class Site implements MachineSite {
         ([other, own]) => own === id && other !== machine && !this.bucket.deaf.has(other.name),
       );
     let question: string | undefined;
+    const passUnlessAnswered = async (): Promise<void> => {
+      if (answers(question?.split("/")[1] ?? "")) return;
+      this.silencesCount += 1;
+      await machine.setClocks(TIMES.waitMs * STRETCH);
+    };
     return {
       ...calls,
       put: (key, bytes) => {
         if (key.startsWith("claims/")) this.#ids.set(machine, key.split("-")[2]);
-        if (/^talks\/.*\/(status|stop)-/.test(key)) question = key;
+        if (QUESTION.test(key)) question = key;
         return calls.put(key, bytes);
+      },
+      read: async (key, range) => {
+        const bytes = await calls.read(key, range);
+        if (key === question?.replace(QUESTION, "$1busy-")) await passUnlessAnswered();
+        return bytes !== undefined && key.startsWith("claims/") ? asSeenBy(machine, bytes) : bytes;
       },
       list: async (folder, after) => {
         const files = await calls.list(folder, after);
-        const id = files.find(({ key }) => key === question)?.key.split("/")[1];
-        if (id === undefined || answers(id)) return files;
-        this.silencesCount += 1;
-        await machine.setClocks(TIMES.waitMs * STRETCH);
+        if (files.some(({ key }) => key === question)) await passUnlessAnswered();
         return files;
       },
     };
   }
+}
+
+/** Containers have their disks at one path, which folders cannot. So a machine reads its own folder in the claims of those with its path. */
+function asSeenBy({ folder }: Machine, claim: Uint8Array): Uint8Array {
+  const [text, path] = [Buffer.from(claim).toString(), folder.slice(folder.lastIndexOf("@"))];
+  return Buffer.from(
+    text.replace(/(?<=^location: ).*/m, (location) =>
+      location.endsWith(`${path}/`) ? `${folder}/` : location,
+    ),
+  );
 }
