@@ -13,6 +13,7 @@ import {
   INDEX_KEY,
   LATER_KEY,
   parsed,
+  PRIORITY_MAX,
   rosterKey,
   TAIL_KEY,
   TICKS_KEY,
@@ -21,8 +22,11 @@ import {
 /** A change, and whether the transaction was told that it has an effect. */
 type Enclosed = readonly [change: Change, isMade: boolean];
 
-/** The head is read before the tail, or a job that the transaction has just added could seem to be active. */
-const STATE_KEYS = [HEAD_KEY, TAIL_KEY, LATER_KEY, TICKS_KEY];
+/** The items that belong to no id, apart from the rosters. */
+const SHARED_KEYS = new Set([HEAD_KEY, LATER_KEY, TICKS_KEY, INDEX_KEY]);
+
+/** A forecast numbers its jobs from here. At the real tail, they would hide the jobs that others add meanwhile. */
+const OWN_NUMBERS_FROM = 9e14;
 
 /** The ways of one attempt of a transaction to a queue. */
 export interface EnclosingPorts {
@@ -41,7 +45,6 @@ export class EnclosedChanges {
   readonly #items: ProcedureItems;
   readonly #changes: Changes;
   readonly #written: Map<string, string | undefined> = new Map();
-  #states: readonly (string | undefined)[] | undefined;
 
   constructor(ports: EnclosingPorts) {
     this.#ports = ports;
@@ -73,16 +76,23 @@ export class EnclosedChanges {
     const texts: (string | undefined)[] = [];
     for (const key of keys) {
       if (this.#written.has(key)) texts.push(this.#written.get(key));
-      else if (!STATE_KEYS.includes(key)) texts.push((await (isShared(key) ? peek : read)([key]))[0]);
-      else texts.push((this.#states ??= await peek(STATE_KEYS))[STATE_KEYS.indexOf(key)]);
+      else if (key === TAIL_KEY) texts.push(ownTail());
+      else texts.push((await (isShared(key) ? peek : read)([key]))[0]);
     }
     return texts;
   }
 }
 
-/** True for the items that belong to no id. A cancel reads the rosters, which each step of a worker writes. */
+/** A cancel reads the rosters, which each step of a worker writes. */
 function isShared(key: string): boolean {
-  return key === INDEX_KEY || key.startsWith(rosterKey(""));
+  return SHARED_KEYS.has(key) || key.startsWith(rosterKey(""));
+}
+
+function ownTail(): string {
+  const tail: Record<number, number> = {};
+  for (let priority = -PRIORITY_MAX; priority <= PRIORITY_MAX; priority += 1)
+    tail[priority] = OWN_NUMBERS_FROM;
+  return encodeJson(tail);
 }
 
 /** Makes the changes that transactions have enclosed in one commit. False if one has another result than its forecast. */

@@ -17,6 +17,12 @@ export interface KeepRule {
   readonly count?: number | undefined;
 }
 
+/**
+ * The highest priority of a job. It is limited, because the state records of a queue have an entry for each priority
+ * that was ever used.
+ */
+export const PRIORITY_MAX = 100;
+
 /** The rules that keep a job, or its id, after its end. */
 export type KeepRuleName = "keepIdMs" | "keepCompleted" | "keepFailed";
 

@@ -27,6 +27,7 @@ import {
   JOB_STATES,
   type JobState,
   type KeepRule,
+  PRIORITY_MAX,
   type RateLimit,
   SCHEDULE_NAME_LENGTH_MAX,
 } from "@holdfast/job-queue/internal";
@@ -135,12 +136,6 @@ export interface ScheduleOptions<Data = unknown> extends JobRules, SignalOptions
   /** The data of each job. Default `null`. */
   readonly data?: Data | undefined;
 }
-
-/**
- * The highest priority of a job. It is limited, because the state records of a queue have an entry for each priority
- * that was ever used.
- */
-const PRIORITY_MAX = 100;
 
 /** The shortest interval of a schedule. Each tick costs a commit. */
 const EVERY_MS_MIN = 100;

@@ -148,6 +148,21 @@ describe.each(Object.entries(PLACES))("in %s", (_place, openDatabase) => {
     expect(await waitingData(mail)).toEqual(["earlier", "first", "second"]);
   });
 
+  test("a transaction that adds a removed job again does not lose it, if others have added jobs meanwhile", async () => {
+    const { db, mail, independent } = await opened();
+
+    const answers = await db.transaction(async (tx) => {
+      const queue = tx.in(mail);
+      await queue.add("own", { id: "a" });
+      await queue.add("own", { id: "a", runAgain: true });
+      await independent.add("other", { id: "b" });
+      return [await queue.remove("b"), (await queue.add("again", { id: "b" })).isNew];
+    });
+
+    expect(answers).toEqual([true, true]);
+    expect(await waitingData(mail)).toEqual(["own", "again"]);
+  });
+
   test("a follower learns of each removal, although the transactions share a commit", async () => {
     const { db, mail } = await opened();
     const ids = ["a", "b", "c", "d"];
