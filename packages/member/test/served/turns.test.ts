@@ -1,3 +1,5 @@
+import { portOf, runAttempts, TransactionPort } from "@holdfast/item-store/internal";
+import { HEAD_KEY } from "@holdfast/job-queue/internal";
 import { expect, test } from "vitest";
 import { textOf } from "../world/member-world.ts";
 import { gather } from "./crowd.ts";
@@ -22,6 +24,30 @@ test("a body's write gets a slot while all others wait for its turn, so no turn 
 
   expect(await crowd.read(one)).toBe("100");
   expect(Math.max(...runCounts)).toBe(2);
+});
+
+test("transactions with jobs that find their key taken do not wait for each other's turns to run out (D19)", async () => {
+  const { crowd, one } = await gather();
+  const [items, jobs] = [portOf(one.items), portOf(await crowd.finish(one.member.createDataset("jobs")))];
+  const signUp = (): Promise<boolean> =>
+    runAttempts(
+      items.store,
+      async (attempt) => {
+        const users = new TransactionPort(attempt, items);
+        if ((await users.getMany(["ada"], undefined))[0] !== undefined) return false;
+        users.put("ada", "", {});
+        new TransactionPort(attempt, jobs).enclose({ key: HEAD_KEY, request: '[{"remove":"a"},false]' });
+        return true;
+      },
+      undefined,
+    );
+  const sinceMs = crowd.world.clock.now();
+
+  const outcomes = await crowd.finish(Promise.all(Array.from({ length: 40 }, signUp)));
+
+  expect(outcomes.filter(Boolean)).toHaveLength(1);
+  // A turn lasts 50 ms of the simulated clock.
+  expect(crowd.world.clock.now() - sinceMs).toBeLessThan(200);
 });
 
 /** A transaction whose key another member writes during each run. Tells its outcome, and how many of those writes waited for a whole turn. */

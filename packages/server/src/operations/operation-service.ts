@@ -174,7 +174,8 @@ export class OperationService implements Service, NearServer {
     if (!this.#canServe) return emptyReply(OperateOutcome.declined);
     const { served, parts, isWhole, isLogged } = this.#advice.consider(rid, shipment);
     // A member that acts on stale advice must not take the lock from a member that uses the range alone.
-    if (served.length === 0 && !isLogged && shipment.call === undefined)
+    // But only the server can end a reservation, and one that runs out keeps the next transaction waiting.
+    if (served.length === 0 && !isLogged && (shipment.call ?? shipment.turn) === undefined)
       return emptyReply(OperateOutcome.delegated, parts);
     return this.#run(this.#callerOf(rid), shipment, slot).then(
       ({ outcome, items, turn }) => ({ outcome, items, turn, served, parts, isWhole }),
