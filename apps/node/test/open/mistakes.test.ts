@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { writeFile } from "node:fs/promises";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { Readable } from "node:stream";
+import { PassThrough, Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { all, openHere } from "@holdfast/database/test/stage";
@@ -501,6 +501,23 @@ describe.each([
     expect(await content()).toBe("the only copy");
     await files.put("contract", begun.iterator());
     expect(await content()).toBe("b");
+  });
+
+  test("are not emptied by a source that another write has taken", async () => {
+    const { files, content } = await newStore();
+    const [stream, iterator, list] = [new PassThrough(), ["a"].values(), ["a"]];
+    const first = files.put("copy", stream);
+    const second = Promise.allSettled([files.put("contract", stream)]);
+    await files.put("other", iterator);
+    stream.end("b");
+
+    await expect(files.put("contract", iterator)).rejects.toMatchObject({ code: "mistake.stream" });
+
+    expect(await second).toMatchObject([{ reason: { code: "mistake.stream" } }]);
+    expect([await content(), (await first).size]).toEqual(["the only copy", 1]);
+    await files.put("copy", list);
+    await files.put("contract", list);
+    expect(await content()).toBe("a");
   });
 
   test.each<[string, (request: IncomingMessage, response: ServerResponse) => Promise<unknown>]>([

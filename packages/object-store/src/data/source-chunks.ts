@@ -17,8 +17,11 @@ type WebRequest = Extract<ObjectSource, { readonly bodyUsed: boolean }>;
 const IS_DISTURBED = Symbol.for("nodejs.stream.disturbed");
 
 const WAS_READ =
-  "source is a stream or a request that has been read already, wholly or in part, so its bytes would be missing: " +
+  "source is a stream, an iterator or a request that has been read already, wholly or in part, so its bytes would be missing: " +
   "pass it before a body parser or other code reads it, or store what that code has read";
+
+/** The streams and iterators that a write has taken. An iterator shows no sign of that, and a stream none until its first chunk. */
+const taken: WeakSet<object> = new WeakSet();
 
 /** Accepts a source that is neither text nor bytes. @throws TypeError */
 export function checkChunkedSource(source: unknown): void {
@@ -40,6 +43,7 @@ export function chunksOfSource(source: ObjectSource): Chunks {
   if (typeof source === "string" || ArrayBuffer.isView(source)) return [source];
   // A stream that flows may have lost bytes since the call.
   checkUnread(source);
+  if (has(source, "next") || "readableDidRead" in source) taken.add(source);
   if (isServerRequest(source)) return bodyOf(source);
   // The body of a Request, like the stream of a Blob, is iterable in all supported runtimes.
   if (isWebRequest(source))
@@ -51,7 +55,7 @@ export function chunksOfSource(source: ObjectSource): Chunks {
 function checkUnread(source: object): void {
   const ofDeno = Object.getOwnPropertySymbols(source).filter((key) => key.description === "[[disturbed]]");
   const marks = ["bodyUsed", "readableDidRead", "readableEnded", IS_DISTURBED, ...ofDeno];
-  if (marks.some((mark) => Reflect.get(source, mark) === true) || isDiscarding(source))
+  if (taken.has(source) || marks.some((mark) => Reflect.get(source, mark) === true) || isDiscarding(source))
     throw Object.assign(new TypeError(WAS_READ), { code: "mistake.stream" });
 }
 
