@@ -45,6 +45,17 @@ export const QUEUE_MUTATIONS: readonly Mutation[] = [
     ],
   },
   {
+    rule: "cancel-ends-active",
+    omission: "a cancel leaves a running job with its worker",
+    edits: [
+      {
+        file: `${QUEUE}/changes.ts`,
+        text: "await this.#delete(job, state);\n    const event",
+        replacement: 'if (state !== "active") await this.#delete(job, state);\n    const event',
+      },
+    ],
+  },
+  {
     rule: "writes-wake",
     omission: "the server wakes no member, whatever is written",
     edits: [

@@ -11,6 +11,8 @@ interface Known {
   outcome?: string | undefined;
   /** Its data, if that was changed. */
   text?: string;
+  /** How many steps had begun when its cancel resolved. Those may still bring the job. */
+  cancelledAfter?: number;
 }
 
 /** Each id is added once. */
@@ -19,6 +21,7 @@ export class QueueJudge {
   readonly #jobs: Map<string, Known> = new Map();
   readonly #reports: Set<string> = new Set();
   #lastTick: string | undefined;
+  #stepsCount = 0;
 
   constructor(complain: (message: string) => void) {
     this.#complain = complain;
@@ -45,18 +48,38 @@ export class QueueJudge {
     else if (job.attempt === 0) job.state = "added";
   }
 
+  /** Cancels a job by `cancel`, which resolves with true if it has. Only the caller who has added a job does so. */
+  async cancelling(id: string, cancel: () => Promise<boolean>): Promise<void> {
+    const job = this.#jobs.get(id);
+    if (job === undefined) return;
+    const wasDone = job.state === "done";
+    if (!wasDone) job.state = "unsure";
+    const isCancelled = await cancel();
+    if (isCancelled) job.cancelledAfter = this.#stepsCount;
+    if (isCancelled && wasDone) this.#complain(`the job ${id} was cancelled after it was done`);
+    if (!isCancelled && job.outcome === undefined)
+      this.#complain(`a cancel did not find the job ${id}, which has not ended`);
+  }
+
+  /** A step begins. Returns its number. */
+  stepping(): number {
+    return (this.#stepsCount += 1);
+  }
+
   /** A job that is not active has got new data. */
   updated(id: string, text: string): void {
     const job = this.#jobs.get(id);
     if (job !== undefined) job.text = text;
   }
 
-  taken({ id, attempt, text, schedule }: TakenJob): void {
+  taken({ id, attempt, text, schedule }: TakenJob, step: number): void {
     if (schedule !== undefined) this.#ticked(id);
     const job = this.#jobs.get(id);
     if (job === undefined) return this.#complain(`a worker took the job ${id}, which nobody added`);
     if (job.state === "removed" || job.state === "done")
       this.#complain(`a worker took the job ${id}, which was ${job.state}`);
+    if (step > (job.cancelledAfter ?? Infinity))
+      this.#complain(`a worker took the job ${id}, which was cancelled`);
     if (attempt < job.attempt + Number(job.isDelayed !== true))
       this.#complain(`attempt ${attempt} of the job ${id} was given twice`);
     if (job.text !== undefined && text !== job.text)

@@ -28,6 +28,9 @@ const PARKED_MS = 86_400_000;
 /** A late waiter often finds that its job has left. */
 const LATE_MS_MAX = 1000;
 
+/** A cancel after up to this time finds its job in any state. */
+const CANCEL_MS_MAX = 60;
+
 const LONG_LENGTH = 270_000;
 const LONG_SHARE = 0.02;
 const TRANSACTION_SHARE = 0.2;
@@ -35,13 +38,19 @@ const NAMED_SHARE = 0.5;
 const COUNTED_SHARE = 0.3;
 const DELAYED_SHARE = 0.2;
 const REMOVED_SHARE = 0.3;
+const CANCELLED_SHARE = 0.5;
 const PROMOTED_SHARE = 0.25;
 const LATE_SHARE = 0.25;
 
-/** Adds a job that is not kept, and perhaps removes it. */
+/** Adds a job that is not kept, and perhaps removes or cancels it. */
 export async function addPlainJob(run: QueueRun, id: string): Promise<void> {
   await run.judge.adding(id, () => add(run, drawJob(run, id)));
-  if (run.random.chance(REMOVED_SHARE)) await run.judge.removing(id, () => ship(run, { remove: id }));
+  if (!run.random.chance(REMOVED_SHARE)) return;
+  // The judge of the limits counts a job for as long as its handler runs, but a cancel frees its place at once.
+  if (run.limits !== undefined || !run.random.chance(CANCELLED_SHARE))
+    return await run.judge.removing(id, () => ship(run, { remove: id }));
+  await sleep(run.clock, run.random.range(0, CANCEL_MS_MAX));
+  await run.judge.cancelling(id, () => make(run, { cancel: id }));
 }
 
 /** Stores an order together with its job. Some orders count themselves, so that their transactions conflict. */
@@ -49,7 +58,7 @@ export async function addOrder(run: QueueRun, id: string): Promise<void> {
   const { judge, random } = run;
   const [isNamed, isCounted] = [random.chance(NAMED_SHARE), random.chance(COUNTED_SHARE)];
   await judge.adding(id, () =>
-    addWithin(run, { ...drawJob(run, id), isNamed }, async (transaction) => {
+    makeWithin(run, { add: { ...drawJob(run, id), isNamed } }, async (transaction) => {
       transaction.put(orderKey(id), id, {});
       if (isCounted) await transaction.increment("count", 1, {});
     }),
@@ -111,13 +120,17 @@ async function addAndPromote(run: QueueRun, job: NewJob): Promise<boolean> {
 }
 
 function add(run: QueueRun, job: NewJob): Promise<boolean> {
-  return run.random.chance(TRANSACTION_SHARE) ? addWithin(run, job, () => {}) : ship(run, { add: job });
+  return make(run, { add: job });
 }
 
-/** Adds a job in a transaction, as `open` does. `more` makes its other calls. */
-function addWithin(
+function make(run: QueueRun, change: Change): Promise<boolean> {
+  return run.random.chance(TRANSACTION_SHARE) ? makeWithin(run, change, () => {}) : ship(run, change);
+}
+
+/** Makes a change in a transaction, as `open` does. `more` makes its other calls. */
+function makeWithin(
   { items, clock }: QueueRun,
-  job: NewJob,
+  change: Change,
   more: (transaction: TransactionPort) => unknown,
 ): Promise<boolean> {
   const port = portOf(items);
@@ -129,7 +142,7 @@ function addWithin(
       peek: (keys) => items.as("text").getMany(keys),
       index: () => indexQueue(askQueue(items)),
     });
-    const { isMade, request } = await changes.forecast({ add: job });
+    const { isMade, request } = await changes.forecast(change);
     if (request !== undefined) transaction.enclose({ key: HEAD_KEY, request });
     await more(transaction);
     return isMade;

@@ -59,10 +59,11 @@ export class QueueWorker {
       const request = this.#request({ ended, wantedCount: 3, solo });
       const holds = ends.some(({ outcome }) => outcome.type === "delayed" && outcome.holdsQueue === true);
       const took = limits?.stepping(this.#name, holds ? DELAY_MS : undefined);
+      const step = judge.stepping();
       const { reply, wasShipped } = await judge.ending(ends, () => this.#ask("step", request, { waker }));
       held = reply.taken;
       took?.(held.length);
-      for (const job of held) judge.taken(job);
+      for (const job of held) judge.taken(job, step);
       count(held.length > 0 ? "queue jobs taken" : "queue worker idle");
       if (limits !== undefined && held.length > 0) {
         await this.#begin(held);

@@ -105,6 +105,7 @@ export const BREAKABLE_RULES: readonly BreakableRule[] = [
   { name: "procedure-has-slot", aim: ["--queue", "--faults", "crash-server"] },
   { name: "enclosed-in-commit", aim: ["--queue", "--faults", "crash-server"] },
   { name: "procedure-validated", aim: ["--queue", "--faults", "crash-server"] },
+  { name: "cancel-ends-active", aim: ["--queue", "--faults", "reset-streams"] },
   { name: "writes-wake", aim: ["--queue", "--faults", "reset-streams"] },
   { name: "queue-concurrency", aim: ["--queue", "--faults", "reset-streams"] },
   { name: "queue-rate", aim: ["--queue", "--faults", "reset-streams"] },
