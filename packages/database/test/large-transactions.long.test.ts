@@ -68,13 +68,14 @@ test("a transaction that rewrites one key is not refused while its writes wait f
 });
 
 test("a transaction that runs again after its folder has grown does not hold its writes twice", async () => {
+  // This heap allows 206,848 keys.
   const program = new Program(
     await newFolder(),
     `const db = await open(folder);
     await db.transaction((transaction) => {
-      for (let number = 0; number < 270_000; number += 1) transaction.put("key" + number, "x".repeat(64));
+      for (let number = 0; number < 200_000; number += 1) transaction.put("key" + number, "x".repeat(64));
     });
-    console.log(await db.has("key269999"));`,
+    console.log(await db.has("key199999"));`,
     { command: [process.execPath, "--max-old-space-size=256", "--input-type=module", "-e"] },
   );
 
