@@ -163,6 +163,12 @@ describe.each(Object.entries(PLACES))("in %s", (_place, openDatabase) => {
     expect(await waitingData(mail)).toEqual(["own", "again"]);
   });
 
+  test("a cancel beside the transaction is told that it can join it", async () => {
+    const { db, mail } = await opened();
+
+    await expect(db.transaction(() => mail.cancel("a"))).rejects.toThrow("tx.in(queue).cancel()");
+  });
+
   test("a follower learns of each removal, although the transactions share a commit", async () => {
     const { db, mail } = await opened();
     const ids = ["a", "b", "c", "d"];

@@ -84,7 +84,7 @@ function wayOf(call: string, handle: Exclude<HandleOf, "store">): string | undef
     case "collection":
       return "tx.in(collection)";
     case "queue":
-      return call === "add" || call === "remove" ? `tx.in(queue).${call}()` : undefined;
+      return ["add", "remove", "cancel"].includes(call) ? `tx.in(queue).${call}()` : undefined;
     case "volume":
       return "tx.in(dataset)";
   }
