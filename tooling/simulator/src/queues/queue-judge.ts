@@ -66,6 +66,12 @@ export class QueueJudge {
     return (this.#stepsCount += 1);
   }
 
+  /** A step has reported the end of an attempt, and was not told of a cancel. */
+  uncancelled(id: string, step: number): void {
+    if (this.#isCancelledBefore(id, step))
+      this.#complain(`the worker of the job ${id} was not told of its cancel`);
+  }
+
   /** A job that is not active has got new data. */
   updated(id: string, text: string): void {
     const job = this.#jobs.get(id);
@@ -78,8 +84,7 @@ export class QueueJudge {
     if (job === undefined) return this.#complain(`a worker took the job ${id}, which nobody added`);
     if (job.state === "removed" || job.state === "done")
       this.#complain(`a worker took the job ${id}, which was ${job.state}`);
-    if (step > (job.cancelledAfter ?? Infinity))
-      this.#complain(`a worker took the job ${id}, which was cancelled`);
+    if (this.#isCancelledBefore(id, step)) this.#complain(`a worker took the job ${id}, which was cancelled`);
     if (attempt < job.attempt + Number(job.isDelayed !== true))
       this.#complain(`attempt ${attempt} of the job ${id} was given twice`);
     if (job.text !== undefined && text !== job.text)
@@ -136,6 +141,10 @@ export class QueueJudge {
   /** The jobs that are certainly in the queue. */
   get left(): readonly string[] {
     return [...this.#jobs].flatMap(([id, { state }]) => (state === "added" ? id : []));
+  }
+
+  #isCancelledBefore(id: string, step: number): boolean {
+    return step > (this.#jobs.get(id)?.cancelledAfter ?? Infinity);
   }
 
   #ticked(id: string): void {

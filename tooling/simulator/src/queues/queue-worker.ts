@@ -47,7 +47,7 @@ export class QueueWorker {
   }
 
   async work(): Promise<void> {
-    const { clock, random, judge, limits, count } = this.#run;
+    const { clock, random, judge, limits, count, court } = this.#run;
     let woken = Promise.withResolvers<void>();
     const waker = { wake: () => woken.resolve(), signal: undefined };
     let held: readonly TakenJob[] = [];
@@ -61,6 +61,9 @@ export class QueueWorker {
       const took = limits?.stepping(this.#name, holds ? DELAY_MS : undefined);
       const step = judge.stepping();
       const { reply, wasShipped } = await judge.ending(ends, () => this.#ask("step", request, { waker }));
+      // The notice of a cancel expires by the wall clock.
+      for (const { id, key } of court.hasTrueClocks() ? held : [])
+        if (reply.cancelled?.includes(key) !== true) judge.uncancelled(id, step);
       held = reply.taken;
       took?.(held.length);
       for (const job of held) judge.taken(job, step);
