@@ -68,16 +68,21 @@ test("a transaction that rewrites one key is not refused while its writes wait f
 });
 
 test("a transaction that runs again after its folder has grown does not hold its writes twice", async () => {
-  // This heap allows 206,848 keys.
   const program = new Program(
     await newFolder(),
     `const db = await open(folder);
+    const heaps = [];
     await db.transaction((transaction) => {
+      gc();
+      heaps.push(process.memoryUsage().heapUsed);
       for (let number = 0; number < 200_000; number += 1) transaction.put("key" + number, "x".repeat(64));
     });
-    console.log(await db.has("key199999"));`,
-    { command: [process.execPath, "--max-old-space-size=256", "--input-type=module", "-e"] },
+    console.log(JSON.stringify([await db.has("key199999"), heaps.length > 1, heaps.at(-1) - heaps[0]]));`,
+    { command: [process.execPath, "--max-old-space-size=256", "--expose-gc", "--input-type=module", "-e"] },
   );
 
-  expect(await program.line()).toBe("true");
+  const [isStored, hasRunAgain, keptBytes] = JSON.parse((await program.line()) ?? "[]");
+  expect([isStored, hasRunAgain]).toEqual([true, true]);
+  // The writes of one run take about 95 MiB.
+  expect(keptBytes).toBeLessThan(20 * MIB);
 });
