@@ -206,7 +206,9 @@ export class ContinuousBackup {
       if (error instanceof AddressTakenError || error instanceof BehindError) {
         const supersededMs = state.supersededMs ?? Math.floor(nodeClock.wallMs());
         // An heir has asked for no backup, so its database ends as one that has lost the address does.
-        await store({ ...state, supersededMs, stop: state.stop ?? (role === "heir" ? "lost" : undefined) });
+        // So does one whose hand-over was cut short, which would still read.
+        const isLost = state.stop === "handing" || (state.stop === undefined && role === "heir");
+        await store({ ...state, supersededMs, stop: isLost ? "lost" : state.stop });
         return role === "heir" ? undefined : new BackupError(error.code, error.message);
       }
       // A copy, or a database that was refused before and is not stopped, would confirm writes that no restore gives.

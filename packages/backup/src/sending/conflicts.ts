@@ -40,7 +40,7 @@ export function conflictOf(access: BucketAccess, position: Place, url: string): 
     );
   if (standing === "lost")
     return conflict(
-      `this database has given up ${address}, or another database ${other} has taken it, so it has ended. It goes on if that one ends without a change`,
+      `this database has left ${address} to another database${other === undefined ? "" : ` ${other}`}, so it has ended. It goes on if that one ends without a change`,
     );
   const way =
     last === undefined

@@ -58,11 +58,12 @@ export async function findPosition(access: BucketAccess, state: SenderState, url
   const branch =
     standing === "behind" && survey.main ? await branchPlace(access, found, survey.main) : undefined;
   const maySend = standing === "lost" ? successorOf(found) !== undefined : branch !== undefined;
+  const isUnclaimed = standing === "lost" && claims[0]?.name === state.claim;
   return {
     ...common,
     ...(branch ?? place),
     ...(!maySend && { claim: undefined }),
-    other: await describeOther(access, found, standing),
+    other: isUnclaimed ? undefined : await describeOther(access, found, standing),
   };
 }
 

@@ -5,7 +5,7 @@ import { newFolder, Program } from "@holdfast/workplace";
 import { keepDefaultTimes } from "@holdfast/workplace/times";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { type Database, openLastingDataset } from "../../src/index.ts";
-import { all, openHere } from "../stage.ts";
+import { all, openHere, openPatiently } from "../stage.ts";
 import { send, SUPERSEDED } from "./later.ts";
 import { answering } from "./stage.ts";
 
@@ -162,3 +162,76 @@ test(
     expect([await paused.line(), await paused.exit()]).toEqual([SUPERSEDED.code, 0]);
   },
 );
+
+test("a handler that waits for the backup during a hand-over ends in time, and its job does not run again", async () => {
+  const { db, reopen } = await answering();
+  const mail = await db.queue("mail", { keepCompleted: { count: 9 } });
+  const superseded = new Promise<void>((resolve) => db.once("superseded", resolve));
+  const begun = Promise.withResolvers<void>();
+  mail.work(async () => {
+    begun.resolve();
+    await superseded;
+    await send(db, "sent");
+  });
+  const { id } = await mail.add({});
+  await begun.promise;
+
+  const fresh = await reopen(await newFolder(), HAND_OVER);
+
+  expect(await (await fresh.queue("mail")).get(id)).toMatchObject({ state: "completed" });
+  expect(await fresh.get("sent")).toBe(true);
+});
+
+test("a close during a hand-over sends its writes without waiting for the handlers of others", async () => {
+  const { db, folder, reopen, warnings } = await answering();
+  const other = await reopen(folder);
+  const lock = await other.lock("invoice");
+  const superseded = new Promise<void>((resolve) => db.once("superseded", resolve));
+  const opening = reopen(await newFolder(), HAND_OVER);
+  await superseded;
+
+  await db.put("last", true);
+  await db.close();
+
+  await other.put("later", true);
+  await lock.release();
+  expect(await (await opening).getMany(["last", "later"])).toEqual([true, true]);
+  expect(warnings).not.toContain("backup.rest-unsent");
+});
+
+test("a folder whose hand-over was cut short gives a script no old session", async () => {
+  const { db: first, folder, address, seized } = await answering();
+  await first.put("session", "ada");
+  await first.close();
+  const options = { backup: { address, ...HAND_OVER }, volume: { log: SILENT_LOGGER } };
+  const [db, cut] = [await openPatiently(folder, options), new AbortController()];
+  const { signal } = cut;
+  await db.lock("invoice");
+  db.once("superseded", () => cut.abort());
+  const next = await newFolder();
+  await Promise.allSettled([
+    openHere(next, { ...options, signal }),
+    once(signal, "abort").then(() => db.close({ signal })),
+  ]);
+  await (await seized()).delete("session");
+
+  await expect(openHere(folder, { volume: options.volume })).rejects.toMatchObject(SUPERSEDED);
+});
+
+test("a database that has handed over does not name itself as its successor", async () => {
+  const { db, folder, address } = await answering();
+  const asking = new AbortController();
+  db.once("superseded", () => asking.abort());
+  const options = {
+    backup: { address, ...HAND_OVER },
+    signal: asking.signal,
+    volume: { log: SILENT_LOGGER },
+  };
+  const next = await newFolder();
+  await Promise.allSettled([openHere(next, options)]);
+  await expect.poll(() => db.get("session").catch((error: unknown) => error)).toMatchObject(SUPERSEDED);
+
+  await expect(db.flushBackup()).rejects.toThrow(
+    expect.objectContaining({ message: expect.not.stringContaining(folder) }),
+  );
+});

@@ -308,6 +308,8 @@ export class ContinuousBackupService implements Service {
 
   async #flush(rid: bigint, { offer, isOwnOnly, isForProgram }: FlushBackupRequest): Promise<Uint8Array> {
     await (offer === undefined ? this.#loaded : this.#offer(rid, offer));
+    // The last round of a hand-over follows the handlers. The flush of a program must not, because a handler may be waiting for it.
+    if (!isOwnOnly && isForProgram !== true) await this.#stop.settled;
     return BackupOutcome.encode(
       isOwnOnly && !this.#hasUnsent() ? {} : await this.#schedule.flush(offer?.target, isForProgram),
     );
@@ -349,7 +351,7 @@ export class ContinuousBackupService implements Service {
 
   /**
    * A running order has the former state, and so is ended. The answer tells that a stop holds. It does not wait at the beginning of a
-   * hand-over, because the keeper must answer a question meanwhile: its round waits instead.
+   * hand-over, because the keeper must answer a question meanwhile: its flush waits instead.
    */
   async #replace({ before, after }: ReplaceStateRequest): Promise<Uint8Array> {
     const { committer } = this.#context;
@@ -421,7 +423,7 @@ export class ContinuousBackupService implements Service {
 
   async #begin({ order, ...wish }: BeginMomentRequest): Promise<Uint8Array> {
     // So the moment of a stopped volume has every write that is ever confirmed.
-    await this.#stop.settled;
+    await this.#stop.banned;
     return await this.#mutex.run(async () =>
       BackupMoment.encode(await this.#moments.take({ ...this.#senders.holderOf(order), ...wish })),
     );

@@ -34,12 +34,13 @@ const CHANGES: ReadonlySet<number> = new Set([
 export class WriteStop {
   /** Resolves when the programs have obeyed the stop, and no write that began before it can take effect any more. */
   settled: Promise<unknown> = Promise.resolve();
+  /** Present once writes are refused. It resolves when no earlier one can take effect any more. */
+  banned: Promise<unknown> | undefined;
   readonly #context: ServiceContext;
   readonly #known: () => Promise<unknown>;
   readonly #followers: Followers;
   readonly #running: Set<Promise<unknown>> = new Set();
   #stop: BackupStop | undefined;
-  #banned: Promise<unknown> | undefined;
 
   /** @param known - Resolves when the server knows all locks and followers. */
   constructor(context: ServiceContext, known: () => Promise<unknown>, followers: Followers) {
@@ -54,7 +55,7 @@ export class WriteStop {
     this.#stop = stop;
     this.#followers.announce({ stop });
     if (stop === undefined) {
-      [committer.bansAll, this.#banned, this.settled] = [false, undefined, Promise.resolve()];
+      [committer.bansAll, this.banned, this.settled] = [false, undefined, Promise.resolve()];
       return;
     }
     const obeyed = this.#known().then(() => this.#followers.obeyed());
@@ -79,7 +80,7 @@ export class WriteStop {
 
   #ban(): Promise<unknown> {
     this.#context.committer.bansAll = true;
-    return (this.#banned ??= Promise.all([this.#recall(), Promise.allSettled(this.#running)]));
+    return (this.banned ??= Promise.all([this.#recall(), Promise.allSettled(this.#running)]));
   }
 
   async #recall(): Promise<void> {
