@@ -53,7 +53,7 @@ test.each(["one", "other"] as const)(
     staying.setSender({ offer: { target: "map", everyMs: 0 }, send: async () => ({}) });
     await crowd.finish(crowd.sleep(100));
 
-    server.host.kill();
+    await crowd.finish(server.member.close());
 
     expect(await crowd.finish(leaving.withdraw(undefined))).toBe(false);
   },
