@@ -5,8 +5,9 @@ import { join } from "node:path";
 import { openBucket, withMoment } from "@holdfast/backup/internal";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { restoreVolumeBy } from "@holdfast/volume-node/internal";
+import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder, Program } from "@holdfast/workplace";
-import { expect, inject, test } from "vitest";
+import { expect, inject, onTestFinished, test } from "vitest";
 import { openHere } from "../stage.ts";
 import { CONFLICT, send, SUPERSEDED } from "./later.ts";
 import { answering, backedUp } from "./stage.ts";
@@ -158,6 +159,20 @@ test("a process without the option that cannot send is unhealthy, and keeps the 
   expect((await script.status()).isHealthy).toBe(false);
   await script.close();
   expect(await files()).toEqual([]);
+});
+
+test("a backup that was turned on in an outage does not look healthy while no process sends it", async () => {
+  const folder = await newFolder();
+  await (await openHere(folder, QUIET)).close();
+  const volume = await openPatientVolume(join(folder, "volume.hf"));
+  onTestFinished(() => volume.close());
+  const backup = { address: join(`${folder}-unmounted`, "copies"), closeTimeoutMs: 0 };
+
+  await (await openHere(folder, { ...QUIET, backup })).close();
+
+  await expect
+    .poll(async () => (await volume.status()).backup)
+    .toMatchObject({ hasSender: false, everyMs: 1000 });
 });
 
 test.each(["is missing", "has moved"])(

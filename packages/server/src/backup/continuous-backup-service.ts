@@ -159,7 +159,9 @@ export class ContinuousBackupService implements Service {
 
   backupStatus(): ContinuousBackupStatus | undefined {
     const [sender] = this.#senders.candidates(this.#record);
-    const { target = "", everyMs = 0 } = sender?.offer ?? this.#record ?? {};
+    // A backup that was turned on in an outage has no record yet.
+    const turnedOn = { target: this.#home?.address, everyMs: this.#home?.everyMs };
+    const { target = "", everyMs = 0 } = sender?.offer ?? this.#record ?? turnedOn;
     if (target === "") return undefined;
     const lag = lagOf({ everyMs, sinceMs: this.#unsent.sinceMs }, this.#wallMs(), this.#schedule.roundMs);
     return {
