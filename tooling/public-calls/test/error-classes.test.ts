@@ -28,7 +28,7 @@ const NOT_THROWN: Readonly<Record<string, string>> = {
   NoRoomSignal: "the loop of a change catches it, and makes room",
   ObstructedError: "the request for a span answers with its obstacles",
   Objection: "the server answers with its number",
-  OwnerAnswersError: "it becomes a BackupError that refuses the start",
+  AddressTakenError: "it becomes a BackupError that refuses the start",
   ProblemError: "the server answers with its number",
   HttpRefusal: "it becomes an HTTP status",
   RecordExpiredSignal: "the query catches it, and begins again",
