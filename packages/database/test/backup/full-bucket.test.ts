@@ -12,7 +12,7 @@ import { timeOptions } from "@holdfast/workplace/times";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { openHere } from "../stage.ts";
 import { CONFLICT, send } from "./later.ts";
-import { backedUp } from "./stage.ts";
+import { backedUp, unbind } from "./stage.ts";
 
 const FULL = new NoRoomError("ERR_HOLDFAST_BACKUP_REFUSED", "QuotaExceeded");
 
@@ -24,6 +24,11 @@ async function withOldBase() {
   await expect.poll(() => stage.files("base")).toHaveLength(2);
   await stage.db.close();
   return stage;
+}
+
+/** A handle whose process sends nothing. */
+function openApart({ folder, address }: Readonly<Record<"folder" | "address", string>>) {
+  return openHere(folder, { backup: { address, restoreOnly: true } });
 }
 
 /** Does what `holdfast backup` does, with a bucket that refuses the keys for which `isFull` holds. */
@@ -43,7 +48,7 @@ async function sendOnce(
 test("a full bucket is pruned without a successful step, and the backup goes on", async () => {
   const stage = await withOldBase();
   const [oldest = ""] = await stage.files("base");
-  await (await openHere(stage.folder)).put("order", 1);
+  await (await openApart(stage)).put("order", 1);
 
   await sendOnce(stage, async () => (await stage.files("base")).includes(oldest));
 
@@ -69,14 +74,14 @@ test(
   async () => {
     const stage = await backedUp();
     await stage.db.close();
-    const db = await openHere(stage.folder);
+    const db = await openApart(stage);
     await db.put("order", 1);
     await db.close();
     const failure = new BackupError(FULL.code, "QuotaExceeded ".padEnd(1000, "ü"));
     await expect(sendOnce(stage, () => true, { failure, everyMs: 1000 })).rejects.toThrow("QuotaExceeded");
 
     for (const readOnly of [true, false]) {
-      const later = await openHere(stage.folder, { readOnly });
+      const later = await (readOnly ? openHere(stage.folder, { readOnly }) : openApart(stage));
       expect(await later.status()).toMatchObject({
         isHealthy: false,
         problems: [expect.stringContaining("fails: QuotaExceeded")],
@@ -92,7 +97,7 @@ test(
 
 test("a merge that finds no room does not keep the sender from pruning", { tags: "long" }, async () => {
   const stage = await withOldBase();
-  await (await openHere(stage.folder)).put("order", 1);
+  await (await openApart(stage)).put("order", 1);
 
   await sendOnce(stage, (key) => key.includes("/base/"));
 
@@ -124,7 +129,7 @@ test.for([
   await heir.flushBackup();
   await expect.poll(() => files("base")).toHaveLength(2);
   await Promise.all([db.close(), heir.close()]);
-  await (await openHere(folder)).put("order", 1);
+  await (await openApart({ folder, address })).put("order", 1);
   const events: string[] = [];
   const log = { ...SILENT_LOGGER, warn: (facts: object) => void events.push(Reflect.get(facts, "event")) };
   const hasBranch = async (): Promise<boolean> => (await files("base")).includes(oldest);
@@ -146,7 +151,7 @@ test(
     for (let count = 0; count < 8; count += 1)
       await store.put("report", bytes).then(() => stage.db.flushBackup());
     await stage.db.close();
-    await (await openHere(stage.folder)).put("order", 1);
+    await (await openApart(stage)).put("order", 1);
 
     await sendOnce(stage, async () => (await stage.files("objects")).length >= 8);
 
@@ -175,6 +180,7 @@ test(
       {},
       ({ read, senderState }) => restoreVolumeBy({ read, senderState }, `${folder}/`, {}),
     );
+    await unbind(address);
     const put: Bucket["put"] = bucket.put.bind(bucket);
     const quota = vi.spyOn<Bucket, "put">(Object.getPrototypeOf(bucket), "put");
     onTestFinished(() => quota.mockRestore());
