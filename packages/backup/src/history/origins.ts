@@ -25,7 +25,8 @@ export async function readClaim(
   const [host, location, wait, bound, disk] = ["host", "location", "wait", "bound", "disk"].map(
     (field) => new RegExp(`^${field}: (.+)\n`, "m").exec(text)?.[1],
   );
-  return { host, location, waitMs: parseInt(wait ?? "", 10) || undefined, isBound: bound === "yes", disk };
+  const waitMs = parseInt(wait ?? "", 10);
+  return { host, location, waitMs: waitMs >= 0 ? waitMs : undefined, isBound: bound === "yes", disk };
 }
 
 /** Such as "(host web-1, path /data/, last write 2027-03-01T14:30:00.000Z)". */
