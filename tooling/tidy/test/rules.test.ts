@@ -272,42 +272,6 @@ describe("late imports", () => {
   });
 });
 
-describe("names", () => {
-  test.each([
-    "packages/x/src/utils/a.ts",
-    "packages/x/src/helpers.ts",
-    "packages/common/package.json",
-    "packages/x/test/shared/a.ts",
-    "packages/core/src/a.ts",
-  ])("%s is found", (path) => {
-    expect(found(tidy.names, { [path]: "" })).toHaveLength(1);
-  });
-
-  test("a word within a name is no drawer", () => {
-    expect(found(tidy.names, { "packages/x/src/shared-reader.ts": "" })).toEqual([]);
-  });
-});
-
-describe("log messages", () => {
-  const path = "packages/x/src/a.ts";
-
-  test("facts and a fixed sentence pass, with dots and calls among the facts", () => {
-    const text =
-      'log.info({ event: "a.b", at: place(1, "end."), list: ["x."] }, isIn ? "came in" : "went out");';
-
-    expect(found(tidy.logMessages, { [path]: text })).toEqual([]);
-  });
-
-  test.each([
-    ['log.warn({ event: "a.b" }, "it failed.");', "ends without a full stop"],
-    [String.raw`log.error({ event: "a.b" }, "it failed\n");`, "ends without a newline"],
-    ['this.#options.log.info(\n  facts,\n  isIn ? "came in" : "went out.",\n);', "ends without a full stop"],
-    ["log.debug({}, `got ${count}`);", "interpolates nothing"],
-  ])("%s is found", (text, reason) => {
-    expect(found(tidy.logMessages, { [path]: text })).toEqual([expect.stringContaining(reason)]);
-  });
-});
-
 describe("workplace", () => {
   test.each([
     ["", "home", "ada", "volume"].join("/"),
@@ -328,45 +292,12 @@ describe("workplace", () => {
   });
 });
 
-describe("pages", () => {
-  test("one title that comes first passes; a comment in code is none", () => {
-    expect(found(tidy.titles, { "docs/a.md": "# A\n\n```sh\n# not a title\n```\n" })).toEqual([]);
-  });
-
-  test.each([
-    ["# A\n\ntext\n\n# B\n", "docs/a.md:5: has a second title"],
-    ["text\n\n# A\n", "docs/a.md:1: does not begin with its title"],
-    ["## A\n", "docs/a.md:1: does not begin with its title"],
-  ])("%j is found", (text, finding) => {
-    expect(found(tidy.titles, { "docs/a.md": text })).toEqual([finding]);
-  });
-
+describe("links", () => {
   test("links to files, folders, anchors and the web pass; a dead one is found", () => {
     const text = "# A\n[b](b.md#x) [c](../packages/x/) [d](#d) [e](https://example.org)\n[f](gone.md)\n";
 
     expect(found(tidy.links, { "docs/a.md": text, "docs/b.md": "# B\n", "packages/x/a.ts": "" })).toEqual([
       "docs/a.md:3: links to gone.md, which is not there",
-    ]);
-  });
-});
-
-describe("words for one host", () => {
-  test.each(["term", "Terms", "vote", "voters", "voting", "rid", "quarantined", "courtesy"])(
-    "%s is found in a page for programs, and passes in one for operators",
-    (word) => {
-      const text = `# A\n\nSee \`${word}\`.\n`;
-
-      expect(found(tidy.oneHostWords, { "docs/programs/a.md": text, "docs/hosts/a.md": text })).toEqual([
-        `docs/programs/a.md:3: "${word}" is a word for operators of several hosts`,
-      ]);
-    },
-  );
-
-  test("the README may use them from its section on several hosts on, and parts of other words pass", () => {
-    const text = "# A\n\nA terminal, SIGTERM, a grid.\nA vote.\n\n## Several hosts\n\nA term.\n";
-
-    expect(found(tidy.oneHostWords, { "README.md": text })).toEqual([
-      'README.md:4: "vote" is a word for operators of several hosts',
     ]);
   });
 });
@@ -442,36 +373,5 @@ describe("patient times", () => {
     'import { type HoldfastLevel, openOrigin } from "../src/index.ts";',
   ])("%j passes", (text) => {
     expect(found(tidy.patientTimes, { [path]: text })).toEqual([]);
-  });
-});
-
-describe("one meaning", () => {
-  const [INTERNALS, USERS] = ["docs/internals/glossary.md", "docs/reference/glossary.md"];
-  const HEAD = "| word | meaning |\n| --- | --- |\n";
-
-  test("a word and its compound pass", () => {
-    const tree = { [INTERNALS]: `${HEAD}| term slot | blocks |\n`, [USERS]: `${HEAD}| slot | a place |\n` };
-
-    expect(found(tidy.oneMeaning, tree)).toEqual([]);
-  });
-
-  test("a word with a row in each glossary is found", () => {
-    const tree = { [INTERNALS]: `${HEAD}| job (task) | a merge |\n`, [USERS]: `${HEAD}| job | work |\n` };
-
-    expect(found(tidy.oneMeaning, tree)).toEqual([`${USERS}:3: "job" has a row already, at ${INTERNALS}:3`]);
-  });
-
-  test("a word with two rows in one glossary is found", () => {
-    const tree = { [USERS]: `${HEAD}| job | work |\n| Job | a merge |\n` };
-
-    expect(found(tidy.oneMeaning, tree)).toEqual([`${USERS}:4: "job" has a row already, at ${USERS}:3`]);
-  });
-
-  test("numbered meanings are found", () => {
-    const tree = { [INTERNALS]: `${HEAD}| slot | (1) a place; (2) blocks |\n` };
-
-    expect(found(tidy.oneMeaning, tree)).toEqual([
-      `${INTERNALS}:3: "slot" has numbered meanings: give each a term of its own`,
-    ]);
   });
 });

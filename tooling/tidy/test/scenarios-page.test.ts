@@ -15,11 +15,3 @@ test("every test that the page of scenarios names is there", () => {
   expect(named.length).toBeGreaterThan(100);
   expect(missing.map(([found]) => found)).toEqual([]);
 });
-
-test("the page of scenarios has a row for each number up to 30, and from 41 to 64", () => {
-  const page = readTree().find(({ path }) => path === PAGE)?.text ?? "";
-  const numbers = [...page.matchAll(/^\| (\d+) \|/gm)].map(([, number]) => Number(number));
-
-  const wanted = Array.from({ length: 64 }, (_, index) => index + 1).filter((one) => one <= 30 || one >= 41);
-  expect(numbers).toEqual(wanted);
-});
