@@ -390,6 +390,9 @@ importers:
       '@holdfast/btree':
         specifier: workspace:*
         version: link:../../packages/btree
+      '@holdfast/caches':
+        specifier: workspace:*
+        version: link:../../packages/caches
       '@holdfast/check':
         specifier: workspace:*
         version: link:../../packages/check
@@ -974,33 +977,18 @@ importers:
 
   packages/database:
     dependencies:
-      '@holdfast/alloc-extent':
-        specifier: workspace:*
-        version: link:../alloc-extent
       '@holdfast/backup':
         specifier: workspace:*
         version: link:../backup
       '@holdfast/block-device':
         specifier: workspace:*
         version: link:../block-device
-      '@holdfast/btree':
-        specifier: workspace:*
-        version: link:../btree
-      '@holdfast/caches':
-        specifier: workspace:*
-        version: link:../caches
       '@holdfast/collection':
         specifier: workspace:*
         version: link:../collection
-      '@holdfast/compaction':
-        specifier: workspace:*
-        version: link:../compaction
       '@holdfast/environment':
         specifier: workspace:*
         version: link:../environment
-      '@holdfast/fences':
-        specifier: workspace:*
-        version: link:../fences
       '@holdfast/host':
         specifier: workspace:*
         version: link:../host
@@ -1019,27 +1007,15 @@ importers:
       '@holdfast/member':
         specifier: workspace:*
         version: link:../member
-      '@holdfast/net-reliable':
-        specifier: workspace:*
-        version: link:../net-reliable
       '@holdfast/object-store':
         specifier: workspace:*
         version: link:../object-store
       '@holdfast/platform-node':
         specifier: workspace:*
         version: link:../platform-node
-      '@holdfast/quorum':
-        specifier: workspace:*
-        version: link:../quorum
       '@holdfast/remote':
         specifier: workspace:*
         version: link:../remote
-      '@holdfast/segment':
-        specifier: workspace:*
-        version: link:../segment
-      '@holdfast/server':
-        specifier: workspace:*
-        version: link:../server
       '@holdfast/text':
         specifier: workspace:*
         version: link:../text
@@ -1049,9 +1025,6 @@ importers:
       '@holdfast/volume':
         specifier: workspace:*
         version: link:../volume
-      '@holdfast/volume-endpoint':
-        specifier: workspace:*
-        version: link:../volume-endpoint
       '@holdfast/volume-node':
         specifier: workspace:*
         version: link:../volume-node

@@ -1,6 +1,6 @@
 import { readFile } from "node:fs/promises";
-import { type Hosting, hostingOf } from "@holdfast/remote/internal";
-import type { AdminServers } from "@holdfast/volume-node/light";
+import { type Hosting, hostingOf } from "@holdfast/remote";
+import type { AdminServers } from "@holdfast/volume-node";
 import { serveCommands } from "@holdfast/volume-node/test/local-stage";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { errorOf, type Result, useWorkplace } from "@holdfast/workplace";

@@ -2,8 +2,8 @@
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { readdir } from "node:fs/promises";
-import { type Hosting, hostingOf } from "@holdfast/remote/internal";
-import type { AdminServers } from "@holdfast/volume-node/light";
+import { type Hosting, hostingOf } from "@holdfast/remote";
+import type { AdminServers } from "@holdfast/volume-node";
 import { serveCommands, withMember } from "@holdfast/volume-node/test/local-stage";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { collectGarbage, generation, KEYS_COUNT, tally } from "@holdfast/volume-node/test/scan-stage";

@@ -1,7 +1,7 @@
 import { readFile } from "node:fs/promises";
-import { hostingOf } from "@holdfast/remote/internal";
+import { hostingOf } from "@holdfast/remote";
 import { tableLines } from "@holdfast/text";
-import { CommandAccess, MemberCaller } from "@holdfast/volume-node/light";
+import { CommandAccess, MemberCaller } from "@holdfast/volume-node";
 import { serveCommands } from "@holdfast/volume-node/test/local-stage";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { digestOf, errorOf, type Result, useWorkplace } from "@holdfast/workplace";

@@ -7,8 +7,7 @@
  */
 import { checkText, numberIn, type OptionChecks } from "@holdfast/environment/internal";
 import { type SessionData, Store } from "express-session";
-import type { Transaction } from "@holdfast/database";
-import type { AdapterItems } from "@holdfast/database/internal";
+import type { AdapterItems, Transaction } from "@holdfast/database";
 import { holdingAnswers, RunningRequests, type SessionRequest } from "./held-answers.ts";
 import { KeySpace } from "./key-space.ts";
 import { OwnItems } from "./own-items.ts";

@@ -4,8 +4,7 @@
  * Keyv 5 puts the namespace before each key, and its default namespace is "keyv". Keyv 6 does neither. So for Keyv 6, an entry has a
  * second place, where Keyv 5 has left it. A read looks there too, and a write deletes it, so that the old value never comes back.
  */
-import type { ItemLifetimeOptions, Transaction } from "@holdfast/database";
-import type { AdapterItems } from "@holdfast/database/internal";
+import type { AdapterItems, ItemLifetimeOptions, Transaction } from "@holdfast/database";
 import { KeySpace } from "./key-space.ts";
 
 /** The value of an item. */

@@ -7,10 +7,9 @@
 import { EventEmitter } from "node:events";
 import { checkText, numberIn, type OptionChecks, wrongType } from "@holdfast/environment/internal";
 import { checkAwaited } from "@holdfast/item-store/internal";
-import { pendingCalls } from "@holdfast/volume-node/light";
+import { pendingCalls } from "@holdfast/volume-node";
 import { Keyv } from "keyv";
-import type { ItemLifetimeOptions } from "@holdfast/database";
-import { type AdapterItems, adapterItemsOf, checkLimit } from "@holdfast/database/internal";
+import { type AdapterItems, adapterItemsOf, checkLimit, type ItemLifetimeOptions } from "@holdfast/database";
 import { likeKeyv5 } from "./keyv-6.ts";
 import { checksOf, IS_KEYV_5, type Method, READS, WRITES } from "./keyv-calls.ts";
 import { type Entries, KeyvEntries, type Stored, UpgradedEntries } from "./keyv-entries.ts";

@@ -9,9 +9,8 @@
 import { WEIGHTS } from "@holdfast/item-store/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { ClosedError } from "@holdfast/volume";
-import { outsideBodies, pendingCalls } from "@holdfast/volume-node/light";
-import { type Database, type Items, open } from "@holdfast/database";
-import { type AdapterItems, adapterItemsOf } from "@holdfast/database/internal";
+import { outsideBodies, pendingCalls } from "@holdfast/volume-node";
+import { type AdapterItems, adapterItemsOf, type Database, type Items, open } from "@holdfast/database";
 import { checkNoCodec, isLocation, mayBeSame, type Source } from "./source.ts";
 
 interface Opened<T> {

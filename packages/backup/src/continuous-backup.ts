@@ -14,8 +14,13 @@ import {
 } from "@holdfast/environment/internal";
 import { BackupError, type BackupParts, type Member } from "@holdfast/member/internal";
 import { nodeClock, unlessCode } from "@holdfast/platform-node/internal";
-import { flushBackup, type VolumePort } from "@holdfast/volume-node/internal";
-import { backupLocationOf, backupPlaceOf, isSharedDisk } from "@holdfast/volume-node/light";
+import {
+  backupLocationOf,
+  backupPlaceOf,
+  flushBackup,
+  isSharedDisk,
+  type VolumePort,
+} from "@holdfast/volume-node";
 import { BACKUP_CLOSE_MS, type BackupOffer } from "@holdfast/volume/internal";
 import type { Bucket } from "./buckets/bucket.ts";
 import { parseClaim } from "./format/claim-names.ts";

@@ -1,46 +1,27 @@
+export { checkStoredArrays } from "./array-paths.ts";
+export { declareIndexes, dropIndexes, notesMaker, rebuildIndexes, redeclarer } from "./builds.ts";
+export { checkIndexes } from "./check.ts";
+export { type Declaration, MIXING } from "./declaration.ts";
+export { declaredOf } from "./declared.ts";
+export { infosOf, readIndexes } from "./definitions.ts";
+export * from "./description.ts";
+export * from "./errors.ts";
+export { elementsAt, valueAt } from "./field-paths.ts";
+export { folded } from "./folding.ts";
 export type { CollectionIndex } from "./index-reader.ts";
 export type { WritableIndex } from "./index-writer.ts";
-export type { RecordReader } from "./record-reader.ts";
-export type { RecordWriter } from "./record-writer.ts";
-export type { Beginning, Operator, Operators, ValueBounds } from "./is.ts";
-export type {
-  GroupField,
-  ListOptions,
-  ListPageOptions,
-  OrderField,
-  QueryPlan,
-  TotalsOptions,
-  TotalsRow,
-  Where,
-  WhereOptions,
-} from "./queries/types.ts";
-export type { Records } from "./records.ts";
-export type {
-  CollectionCheck,
-  CollectionMigration,
-  CollectionProgress,
-  CollectionRehearsal,
-  CollectionWorkOptions,
-  CursorOptions,
-  DeletionOptions,
-  FieldOptions,
-  FilterOptions,
-  IndexDeclaration,
-  IndexDeclarations,
-  IndexField,
-  IndexInfo,
-  IndexProblem,
-  IndexRange,
-  IndexValue,
-  KeyedRecord,
-  KnownIndexes,
-  PutRecordOptions,
-  RecordChange,
-  RecordLifetime,
-  RecordPage,
-  RecordProblem,
-  RecordRange,
-  RecordSchema,
-  TemporalIndexValue,
-  UpdateRecordOptions,
-} from "./types.ts";
+export { type Beginning, is, type Operator, type Operators, type ValueBounds } from "./is.ts";
+export * from "./layout.ts";
+export { ListGuard } from "./list-guard.ts";
+export { migrationsOf } from "./migration-list.ts";
+export { checkSchema, WORK_OPTIONS } from "./options.ts";
+export * from "./ports.ts";
+export * from "./queries/types.ts";
+export { RecordReader } from "./record-reader.ts";
+export { RecordWriter } from "./record-writer.ts";
+export { Records } from "./records.ts";
+export { addIndexes, applyReleases, type Release, tryReleases } from "./release.ts";
+export * from "./types.ts";
+export { applyChanges, type Change } from "./upkeep.ts";
+export { packerOf } from "./validator.ts";
+export { isValueTypeError } from "./value-types.ts";

@@ -5,8 +5,7 @@ import { execFile, spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { promisify } from "node:util";
 // Without patient times: only checks of arguments use this call.
-import { openVolume } from "@holdfast/volume-node";
-import { chooseAddress, type RouteSources } from "@holdfast/volume-node/light";
+import { chooseAddress, openVolume, type RouteSources } from "@holdfast/volume-node";
 import { useWorkplace } from "@holdfast/workplace";
 import { keepDefaultTimes, timeOptions } from "@holdfast/workplace/times";
 import { describe, expect, test } from "vitest";

@@ -1,8 +1,8 @@
 /* Cursors and positions that come back from a browser, and subscriptions that it leaves. */
 import { getEventListeners } from "node:events";
-import { isRangeError } from "@holdfast/environment";
+import { HoldfastError, isRangeError } from "@holdfast/environment";
 import { describe, expect, test } from "vitest";
-import { type Database, isHoldfastError } from "../src/index.ts";
+import type { Database } from "../src/index.ts";
 import { all, openHere } from "./stage.ts";
 
 type Use = (db: Database, token: string) => Promise<unknown>;
@@ -47,7 +47,7 @@ test.each(TOKENS)("a mangled token for %s is a RangeError with a code", async (_
   ]) {
     const error = await refusalOf(use, db, token);
 
-    expect([isRangeError(error), isHoldfastError(error)]).toEqual([true, true]);
+    expect([isRangeError(error), error instanceof HoldfastError]).toEqual([true, true]);
     expect(JSON.parse(JSON.stringify(error))).toMatchObject({
       code: "ERR_HOLDFAST_CURSOR_INVALID",
       category: "usage",
@@ -73,8 +73,8 @@ test.each([...TOKENS, ...KEYS])(
 test("another wrong option remains a bug of the program", async () => {
   const db = await openHere(":memory:");
 
-  expect(isHoldfastError(await db.page({ limit: -1, after: "a" }).catch((error: unknown) => error))).toBe(
-    false,
+  expect(await db.page({ limit: -1, after: "a" }).catch((error: unknown) => error)).not.toBeInstanceOf(
+    HoldfastError,
   );
 });
 

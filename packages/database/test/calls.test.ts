@@ -2,7 +2,7 @@
 import { newFolder } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
 // Without patient times: only checks of arguments use this call.
-import { isHoldfastError, open } from "../src/index.ts";
+import { open } from "../src/index.ts";
 import { all, openHere } from "./stage.ts";
 
 const CLOSED = { code: "ERR_HOLDFAST_CLOSED" };
@@ -101,17 +101,6 @@ test("unknown options are refused", async () => {
 
   await Promise.all(calls.map((call) => expect(call).rejects.toThrow('"colour"')));
   expect(await db.count()).toBe(0);
-});
-
-test("the code of an error has a union type", async () => {
-  const db = await openHere(":memory:");
-
-  const error: unknown = await db.put("", 1).catch((thrown: unknown) => thrown);
-
-  expect(isHoldfastError(error) && error.code === "ERR_HOLDFAST_KEY_TOO_LONG").toBe(true);
-  // @ts-expect-error No error has this code.
-  expect(isHoldfastError(error) && error.code === "ERR_HOLDFAST_KEY_TOO_SHORT").toBe(false);
-  expect(isHoldfastError(new TypeError("a mistake"))).toBe(false);
 });
 
 test("a value is stored as it was at the call", async () => {

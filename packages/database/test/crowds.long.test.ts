@@ -2,8 +2,7 @@
 import { lstat, lutimes, readdir, symlink } from "node:fs/promises";
 import { join } from "node:path";
 import { unlessCode } from "@holdfast/platform-node/internal";
-import { openVolume, type OpenVolumeOptions } from "@holdfast/volume-node";
-import { Opening } from "@holdfast/volume-node/light";
+import { Opening, openVolume, type OpenVolumeOptions } from "@holdfast/volume-node";
 import { newFolder, Program, useDefaultTimes } from "@holdfast/workplace";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { type Database, open } from "../src/index.ts";

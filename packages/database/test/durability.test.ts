@@ -1,7 +1,7 @@
 /* The option `durability` and `flush`, judged by the syncs that the device of a program reports. */
 import { copyFile } from "node:fs/promises";
 import { join } from "node:path";
-import { statusPage } from "@holdfast/http/internal";
+import { statusPage } from "@holdfast/http";
 import { makeVolume } from "@holdfast/volume-node";
 import { keepDefaultTimes, newFolder, Program, useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";

@@ -1,6 +1,6 @@
 /* The figures are in MiB, as a folder of 1 GiB reports them while a million jobs are added. */
 import { setTimeout as sleep } from "node:timers/promises";
-import type { VolumePort } from "@holdfast/volume-node/internal";
+import type { VolumePort } from "@holdfast/volume-node";
 import { expect, test, vi } from "vitest";
 import { Growth } from "../src/growth/growth.ts";
 

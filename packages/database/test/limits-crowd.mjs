@@ -4,7 +4,7 @@ import { fork } from "node:child_process";
 import { once } from "node:events";
 import { rm, truncate, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { CLIENT_LIMITS, CLIENT_TIMING } from "@holdfast/remote/internal";
+import { CLIENT_LIMITS, CLIENT_TIMING } from "@holdfast/remote";
 import { makeClientKey, makeVolume, openVolume } from "@holdfast/volume-node";
 import { connect } from "../dist/index.js";
 

@@ -2,8 +2,7 @@
 import { stat, writeFile } from "node:fs/promises";
 import { Worker } from "node:worker_threads";
 import type { Logger } from "@holdfast/environment";
-import { checkVolume } from "@holdfast/volume-node";
-import { DeputyHost, ServerThread } from "@holdfast/volume-node/internal";
+import { checkVolume, DeputyHost, ServerThread } from "@holdfast/volume-node";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder, Program } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";

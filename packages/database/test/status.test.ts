@@ -2,7 +2,7 @@
 import { createReadStream } from "node:fs";
 import { mkdir } from "node:fs/promises";
 import { join } from "node:path";
-import { statusPage } from "@holdfast/http/internal";
+import { statusPage } from "@holdfast/http";
 import { makeVolume, restoreVolume } from "@holdfast/volume-node";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder, useWorkplace } from "@holdfast/workplace";

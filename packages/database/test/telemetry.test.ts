@@ -18,7 +18,7 @@ import {
 import { expect, onTestFinished, test } from "vitest";
 import { openLastingDataset } from "../src/index.ts";
 import { all, openHere } from "./stage.ts";
-import { readVolume } from "../src/internal.ts";
+import { readVolume } from "../src/index.ts";
 
 function startSdk(): {
   spansBelow: (id: string | undefined) => ReadableSpan[];

@@ -7,7 +7,7 @@ import type { Socket } from "node:net";
 import { CancelledError, onAbort } from "@holdfast/environment/internal";
 import { clearTimeout, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { CacheWait, FetchOptions, RangeOptions } from "@holdfast/object-store";
-import { isNotableWait } from "@holdfast/volume-node/light";
+import { isNotableWait } from "@holdfast/volume-node";
 import { reusedMemory } from "./chunk-memory.ts";
 import { HttpRefusal } from "./refusal.ts";
 import { turnFor } from "./turn-budget.ts";

@@ -8,7 +8,7 @@ import {
   OriginError,
   type OriginHeaders,
 } from "@holdfast/environment/internal";
-import { isMissingStore } from "@holdfast/volume-node/light";
+import { isMissingStore } from "@holdfast/volume-node";
 
 /** An answer other than the content. Its message is meant for the client. */
 export class HttpRefusal extends Error {

@@ -1,7 +1,7 @@
 /* Resolves a path to the list of stores, a folder, or an object. */
 import type { ObjectStore, OpenObject, OpenObjectOptions } from "@holdfast/object-store";
 import { hubName, withWholeRevision } from "@holdfast/origins/internal";
-import { hasFolder, isMissingStore } from "@holdfast/volume-node/light";
+import { hasFolder, isMissingStore } from "@holdfast/volume-node";
 import { contentTypeOf } from "./content-type.ts";
 import type { HttpExchange } from "./exchange.ts";
 import { isMissingObject, isOutdated, HttpRefusal } from "./refusal.ts";

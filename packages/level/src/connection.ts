@@ -9,8 +9,7 @@ import {
   OutcomeUnknownError,
   type DatasetScanOptions as ScanOptions,
 } from "@holdfast/item-store/internal";
-import { Volume } from "@holdfast/volume-node";
-import type { VolumePort } from "@holdfast/volume-node/internal";
+import { Volume, type VolumePort } from "@holdfast/volume-node";
 import { hasCode, LevelLocationError } from "./errors.ts";
 import { sizeOf } from "./formats.ts";
 import { MAIN, openDataset } from "./open-dataset.ts";

@@ -5,8 +5,7 @@ import { checkFunction } from "@holdfast/environment/internal";
 import { type Bytes, type Change, Dataset } from "@holdfast/item-store";
 import { encodeChanges, WEIGHTS } from "@holdfast/item-store/internal";
 import { ClosedError } from "@holdfast/volume";
-import { Volume } from "@holdfast/volume-node";
-import { pendingCalls } from "@holdfast/volume-node/light";
+import { pendingCalls, Volume } from "@holdfast/volume-node";
 import {
   type AbstractBatchOperation,
   type AbstractBatchOptions,

@@ -1,4 +1,4 @@
-/* The names that `export` and `import` share. It is an entry of its own, which loads no parser. */
+/* The names that `export` and `import` share. */
 
 /** The field that has the indexes and migrations of a collection. No other source has a field of this name. */
 export const DESCRIPTION_FIELD = "holdfast:collection";

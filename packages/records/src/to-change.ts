@@ -2,7 +2,7 @@
 import { HoldfastError, utf8 } from "@holdfast/environment";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import { mistakeInLifetime } from "@holdfast/item-store/internal";
-import { checkItem } from "@holdfast/remote/internal";
+import { checkItem } from "@holdfast/remote";
 import { isEncoded, UsageError } from "@holdfast/text";
 import { fromTypedJson } from "@holdfast/values";
 import type { ColumnTypes, Typed } from "./column-types.ts";

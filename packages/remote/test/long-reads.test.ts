@@ -1,7 +1,7 @@
 /* A `getMany` of several answers. Time is virtual, so each run takes the same course. */
 import { utf8 } from "@holdfast/environment";
 import { expect, test } from "vitest";
-import { getValues, type ValuesRequest } from "../src/internal.ts";
+import { getValues, type ValuesRequest } from "../src/index.ts";
 import { RemoteWorld, textOf } from "./remote-world.ts";
 
 const SHAPES = [

@@ -16,7 +16,7 @@ import {
   type ConnectOptions,
   type RemoteVolume,
   serveClients,
-} from "../src/internal.ts";
+} from "../src/index.ts";
 
 /** The key of a test's client. */
 export const KEY: string = `app:${"s".repeat(32)}`;

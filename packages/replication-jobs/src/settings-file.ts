@@ -3,7 +3,7 @@
  */
 import { getHeapStatistics } from "node:v8";
 import { messageOf } from "@holdfast/environment/internal";
-import { decodeSource, withNewlines } from "@holdfast/records/source-text";
+import { decodeSource, withNewlines } from "@holdfast/records";
 import { FileError, UsageError } from "@holdfast/text";
 import {
   isMap,

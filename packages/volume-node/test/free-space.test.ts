@@ -2,7 +2,7 @@ import fs from "node:fs";
 import { tmpdir } from "node:os";
 import { keepFileCallsInPool } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { freeSpaceOf } from "../src/light.ts";
+import { freeSpaceOf } from "../src/index.ts";
 
 const MIB = 2 ** 20;
 

@@ -1,6 +1,6 @@
 /* Serves a volume of the test's process at local sockets, as `holdfast run` does. */
 import { type Logger, SILENT_LOGGER } from "@holdfast/environment";
-import type { Hosting } from "@holdfast/remote/internal";
+import type { Hosting } from "@holdfast/remote";
 import { type AdminServers, startAdminServers } from "../src/access/admin/admin-servers.ts";
 import { newSocketAddresses } from "../src/access/admin/admin-socket.ts";
 import { localProof } from "../src/access/socket-caller.ts";

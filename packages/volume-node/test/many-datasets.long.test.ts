@@ -1,4 +1,4 @@
-import { hostingOf } from "@holdfast/remote/internal";
+import { hostingOf } from "@holdfast/remote";
 import { useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { connectToMember } from "../src/index.ts";

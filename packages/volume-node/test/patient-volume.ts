@@ -1,6 +1,6 @@
 import { timeOptions } from "@holdfast/workplace/times";
 import { openVolume, type OpenVolumeOptions, type Volume } from "../src/index.ts";
-import { openByPlan, type VolumePort } from "../src/internal.ts";
+import { openByPlan, type VolumePort } from "../src/index.ts";
 
 /** `openVolume` with times that outlast the stalls of a busy machine, unless the test has chosen its own. */
 export function openPatientVolume(url: string, options?: OpenVolumeOptions): Promise<Volume> {

@@ -8,8 +8,7 @@ import { inspect } from "node:util";
 import type { ContinuousBackup } from "@holdfast/backup";
 import { type FeedReader, type Happening, type Notebook, Workload } from "@holdfast/real-faults/workload";
 import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
-import { openByPlan, type VolumePort } from "@holdfast/volume-node/internal";
-import { VolumeChecks } from "@holdfast/volume-node/light";
+import { openByPlan, VolumeChecks, type VolumePort } from "@holdfast/volume-node";
 import { HoldfastError, type Logger, Volume } from "holdfast";
 import type { Message, Order, Settings } from "./worker-protocol.ts";
 

@@ -5,12 +5,14 @@ function found(rule: tidy.Rule, tree: Readonly<Record<string, string>>): readonl
   return rule(Object.entries(tree).map(([path, text]) => ({ path, text }))).map(tidy.describeFinding);
 }
 
-test("export * is found in a main entry", () => {
+test("export * is found in the main entry of a published package", () => {
   const tree = {
     "packages/x/src/index.ts": 'export { b } from "./b.ts";\nexport type * from "./a.ts";',
     "packages/x/src/internal.ts": 'export * from "./a.ts";',
     "apps/node/src/index.ts": 'export * as a from "./a.ts";',
     "tooling/y/src/index.ts": 'export * from "./a.ts";',
+    "packages/z/package.json": '{ "private": true }',
+    "packages/z/src/index.ts": 'export * from "./a.ts";',
   };
 
   expect(found(tidy.namedExports, tree)).toEqual([

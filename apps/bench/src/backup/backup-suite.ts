@@ -1,7 +1,7 @@
 /* The continuous backup: its cost to a service with 100 puts a second and to an idle one, and the time of a restore. */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { parsePiece } from "@holdfast/backup/internal";
+import { parsePiece } from "@holdfast/backup";
 import { installPackage, moduleBeside } from "@holdfast/real-faults";
 import { open } from "holdfast";
 import { type Row, rowOf } from "../contest.ts";

@@ -11,7 +11,6 @@ import {
   type BucketAccess,
   Chains,
   dueMerge,
-  surveyAddress,
   listTail,
   MERGED_COUNT,
   newMoment,
@@ -20,11 +19,12 @@ import {
   pieceKey,
   readEntries,
   Section,
+  surveyAddress,
   tailOf,
   withMoment,
   writeEntries,
   writeMerged,
-} from "@holdfast/backup/internal";
+} from "@holdfast/backup";
 import { invariant } from "@holdfast/environment";
 import { processWarnings } from "@holdfast/platform-node";
 import { open, restoreVolume } from "holdfast";

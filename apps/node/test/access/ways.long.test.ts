@@ -13,7 +13,7 @@ import {
   listSnapshots,
   measureSpace,
   settingsOf,
-} from "@holdfast/remote/internal";
+} from "@holdfast/remote";
 import {
   CallerAtRest,
   clientPorts,
@@ -23,7 +23,7 @@ import {
   socketCaller,
   superOf,
   type VolumeCaller,
-} from "@holdfast/volume-node/light";
+} from "@holdfast/volume-node";
 import { serveCommands, withMember } from "@holdfast/volume-node/test/local-stage";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { all, KEY, serve } from "@holdfast/volume-node/test/remote/stage";

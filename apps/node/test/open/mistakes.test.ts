@@ -7,7 +7,7 @@ import { PassThrough, Readable } from "node:stream";
 import { text } from "node:stream/consumers";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { all, openHere } from "@holdfast/database/test/stage";
-import { hostingOf } from "@holdfast/remote/internal";
+import { hostingOf } from "@holdfast/remote";
 import { serveCommands } from "@holdfast/volume-node/test/local-stage";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder, useWorkplace } from "@holdfast/workplace";

@@ -11,7 +11,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { brotliDecompressSync } from "node:zlib";
-import { openBucket, verifyMoments } from "@holdfast/backup/internal";
+import { openBucket, verifyMoments } from "@holdfast/backup";
 import { setTimes } from "@holdfast/database/test/backup/stage";
 import { all, openHere } from "@holdfast/database/test/stage";
 import { SILENT_LOGGER } from "@holdfast/environment";

@@ -2,7 +2,7 @@
 import { readFile } from "node:fs/promises";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
-import { claimOwner, SessionOwners } from "@holdfast/remote/internal";
+import { claimOwner, SessionOwners } from "@holdfast/remote";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import {
   clientOf,

@@ -1,5 +1,5 @@
 import { SILENT_LOGGER } from "@holdfast/environment";
-import { withWaitNotices } from "@holdfast/volume-node/light";
+import { withWaitNotices } from "@holdfast/volume-node";
 import { expect, test } from "vitest";
 import { OpeningDiagnostics } from "../../src/cli/reach/opening-diagnostics.ts";
 

@@ -6,7 +6,7 @@ import { monotonicMs } from "@holdfast/environment/real-time";
 import { absentMount, rm } from "@holdfast/host/internal";
 import { BackupError } from "@holdfast/member";
 import { unlessCode } from "@holdfast/platform-node/internal";
-import { locationOf, makeFolder } from "@holdfast/volume-node/light";
+import { locationOf, makeFolder } from "@holdfast/volume-node";
 import type { Bucket, BucketEntry, ListOptions, Range } from "./bucket.ts";
 import { type FolderCall, onDisk } from "./folder-calls.ts";
 import { DATA_FOLDERS, ignoreForGit } from "./folder-ignoring.ts";

@@ -3,7 +3,7 @@ import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
 import { unlessCode } from "@holdfast/platform-node/internal";
-import { statOf } from "@holdfast/volume-node/light";
+import { statOf } from "@holdfast/volume-node";
 import { type FolderCall, onDisk } from "./folder-calls.ts";
 import { writeThroughPart } from "./folder-parts.ts";
 

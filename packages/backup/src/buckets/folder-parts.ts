@@ -18,7 +18,7 @@ import {
 import { wallClockMs } from "@holdfast/environment/real-time";
 import { rename, rm, syncFile } from "@holdfast/host/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
-import { handOver, makeFolder, statOf, syncFolder } from "@holdfast/volume-node/light";
+import { handOver, makeFolder, statOf, syncFolder } from "@holdfast/volume-node";
 import { type FolderCall, inSlot, onDisk } from "./folder-calls.ts";
 
 /** A part that has not grown for so long was left by a killed process. If its writer lives after all, that put fails. */

@@ -1,6 +1,6 @@
 /* What a restore needs to know of a moment besides the bytes of a backup file. */
 import type { Continuation } from "@holdfast/member/internal";
-import type { MomentOutline } from "@holdfast/volume-node/internal";
+import type { MomentOutline } from "@holdfast/volume-node";
 import type { IdCounters } from "@holdfast/volume/internal";
 import type { Catalog } from "../format/catalog.ts";
 import type { VolumeFacts } from "../format/entries.ts";

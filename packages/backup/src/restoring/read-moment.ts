@@ -3,7 +3,7 @@ import { type Logger, SILENT_LOGGER } from "@holdfast/environment";
 import { encodeJson } from "@holdfast/environment/internal";
 import { BackupError, type Member, type RestoreEnd } from "@holdfast/member/internal";
 import { nodeClock, unlessCode } from "@holdfast/platform-node/internal";
-import type { MomentOutline } from "@holdfast/volume-node/internal";
+import type { MomentOutline } from "@holdfast/volume-node";
 import { readVolumeFacts } from "../format/catalog.ts";
 import { claimOf } from "../format/claim-names.ts";
 import { type History, isBlobKey, isoTime, type Moment, momentOfKey, type Piece } from "../format/names.ts";

@@ -3,7 +3,7 @@
  * claim that is stored in the volume is not enough, because a clone of the disk has that claim too.
  */
 import { pathOperand } from "@holdfast/environment/internal";
-import { backupPlaceOf } from "@holdfast/volume-node/light";
+import { backupPlaceOf } from "@holdfast/volume-node";
 import {
   type AddressClaim,
   claimOf,

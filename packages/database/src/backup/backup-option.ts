@@ -18,7 +18,7 @@ import {
 } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
 import { processWarnings } from "@holdfast/platform-node/internal";
-import { restoreVolumeBy } from "@holdfast/volume-node/internal";
+import { restoreVolumeBy } from "@holdfast/volume-node";
 import { BACKUP_WHOLE_ADDRESS_BYTES_MAX, FOLDER_LABEL, VolumeError } from "@holdfast/volume/internal";
 
 /** The settings of a continuous backup. */

@@ -18,13 +18,13 @@ import {
 import type { BackupInfo } from "@holdfast/member";
 import type { ObjectProgress } from "@holdfast/object-store";
 import { FileError } from "@holdfast/text";
-import type { VolumePort } from "@holdfast/volume-node/internal";
 import {
   checkBackupTarget,
   countSnapshots,
+  type VolumePort,
   type WholeFile,
   writeWholeFile,
-} from "@holdfast/volume-node/light";
+} from "@holdfast/volume-node";
 import type { Scope } from "../handle/scope.ts";
 
 /** Options of `backup`. */

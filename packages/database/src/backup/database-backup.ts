@@ -5,13 +5,13 @@
 import type { ContinuousBackup, Outdated } from "@holdfast/backup";
 import { defer, type Logger, Mutex } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
-import type { VolumePort } from "@holdfast/volume-node/internal";
 import {
   backupLocationOf,
   backupPlaceOf,
   isSharedDisk,
   type LastingVolume,
-} from "@holdfast/volume-node/light";
+  type VolumePort,
+} from "@holdfast/volume-node";
 import { type BackupHome, type BackupNotice, ClosedError } from "@holdfast/volume/internal";
 import type { FoundVolume } from "../opening/location.ts";
 import { BackupOption } from "./backup-option.ts";

@@ -8,8 +8,7 @@
 import { type Cancel, cancellable } from "@holdfast/environment/internal";
 import { SupersededError } from "@holdfast/item-store";
 import { nodeClock } from "@holdfast/platform-node";
-import type { VolumePort } from "@holdfast/volume-node/internal";
-import { type BoundHandle, Lasting, type LastingVolume } from "@holdfast/volume-node/light";
+import { type BoundHandle, Lasting, type LastingVolume, type VolumePort } from "@holdfast/volume-node";
 
 /** Tells a lock or a worker to finish, and resolves when it has. It must let go when `timeIsUp` aborts. */
 export type Finisher = (timeIsUp: AbortSignal) => Promise<unknown>;

@@ -11,7 +11,7 @@ import {
   isRangeError,
   isTypeError,
 } from "@holdfast/environment/internal";
-import { arrivesTwice } from "@holdfast/volume-node/light";
+import { arrivesTwice } from "@holdfast/volume-node";
 
 /** The original message and stack of each error that has been annotated. */
 const originals: WeakMap<Error, { readonly message: string; readonly stack: string }> = new WeakMap();

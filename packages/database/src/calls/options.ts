@@ -20,8 +20,12 @@ import {
 } from "@holdfast/environment/internal";
 import { type Durability } from "@holdfast/item-store/internal";
 import { encodingOf } from "@holdfast/values";
-import type { IndependenceOptions, OpenVolumeOptions, ValueEncoding } from "@holdfast/volume-node";
-import { FIRST_SIZE_BYTES } from "@holdfast/volume-node/light";
+import {
+  FIRST_SIZE_BYTES,
+  type IndependenceOptions,
+  type OpenVolumeOptions,
+  type ValueEncoding,
+} from "@holdfast/volume-node";
 import type { ContinuousBackupOptions } from "../backup/backup-option.ts";
 import { type ItemStoreRange, storeRangeOf } from "../items/key-bounds.ts";
 

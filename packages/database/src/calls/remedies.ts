@@ -6,14 +6,14 @@
  */
 import { type Cancel, cancellable, isError } from "@holdfast/environment/internal";
 import { OutcomeUnknownError } from "@holdfast/item-store";
-import type { VolumePort } from "@holdfast/volume-node/internal";
 import {
+  type BoundHandle,
+  type Lasting,
   Membership,
   ReopeningError,
-  type Lasting,
-  type BoundHandle,
+  type VolumePort,
   type Work,
-} from "@holdfast/volume-node/light";
+} from "@holdfast/volume-node";
 
 /** The methods of `Growth` that the retry loop uses. */
 export interface Growing {

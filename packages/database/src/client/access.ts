@@ -6,15 +6,15 @@
  * order, as those of `open` do, and the writes that wait together share a transaction.
  */
 import type {
+  BodyRunner,
   CollectionStore,
   ReadAccess,
   Reads,
-  BodyRunner,
   Subject,
   WriteAccess,
   WritePlan,
   Writes,
-} from "@holdfast/collection/internal";
+} from "@holdfast/collection";
 import { type Gathering, hasCode, KIB } from "@holdfast/environment/internal";
 import type { TransactionPart } from "@holdfast/item-store";
 import type { RemoteDataset } from "@holdfast/remote";

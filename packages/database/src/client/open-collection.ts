@@ -16,8 +16,8 @@ import {
   type RemoteVolume,
   toWrite,
   watchItems,
-} from "@holdfast/remote/internal";
-import { CallChecks, type Surroundings } from "@holdfast/volume-node/light";
+} from "@holdfast/remote";
+import { CallChecks, type Surroundings } from "@holdfast/volume-node";
 import { streamOfCall } from "../calls/call-errors.ts";
 import { subjectOf } from "../collection/called-store.ts";
 import { type Boundary, plainCalls } from "../collection/calls.ts";

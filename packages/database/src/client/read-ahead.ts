@@ -5,7 +5,7 @@
  * The writes first make a dry run, in which each unknown item reads as missing and is noted. The noted items are then
  * fetched together. A wrong guess costs only time, because the real run reads whatever is still missing.
  */
-import type { Writes } from "@holdfast/collection/internal";
+import type { Writes } from "@holdfast/collection";
 import type { ItemLifetime } from "@holdfast/item-store/internal";
 import { HEADER } from "../collection/called-store.ts";
 

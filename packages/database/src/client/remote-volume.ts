@@ -16,10 +16,16 @@ import {
   type RemoteTransaction as DatasetsTransaction,
   RemoteVolume as DatasetsVolume,
   settingsOf,
-} from "@holdfast/remote/internal";
+} from "@holdfast/remote";
 import type { RecordedDataset } from "@holdfast/values";
-import type { DatasetOptions, IndependenceOptions } from "@holdfast/volume-node";
-import { CallChecks, clientPorts, datasetOptionsOf, VolumeChecks } from "@holdfast/volume-node/light";
+import {
+  CallChecks,
+  clientPorts,
+  type DatasetOptions,
+  datasetOptionsOf,
+  type IndependenceOptions,
+  VolumeChecks,
+} from "@holdfast/volume-node";
 import { outcomeOfCall } from "../calls/call-errors.ts";
 import type { Checking } from "../collection/options.ts";
 import type {

@@ -1,14 +1,14 @@
 /* How a database accesses the items of a collection: through its handle, within a program's transaction, and in a snapshot. */
 import type {
-  CollectionStore,
-  ReadAccess,
-  QueryReads,
-  Reads,
   BodyRunner,
+  CollectionStore,
+  QueryReads,
+  ReadAccess,
+  Reads,
   Subject,
   WriteAccess,
   Writes as ItemWrites,
-} from "@holdfast/collection/internal";
+} from "@holdfast/collection";
 import { checkLive, Mutex, type MaybePromise } from "@holdfast/environment/internal";
 import {
   copyOf,
@@ -26,7 +26,7 @@ import {
   transactIn,
   type TransactionPort,
 } from "@holdfast/item-store/internal";
-import { optionalRead } from "@holdfast/volume-node/light";
+import { optionalRead } from "@holdfast/volume-node";
 import { optionalToAwait } from "../calls/call-errors.ts";
 import { withinCall } from "../calls/within-call.ts";
 import { Items } from "../items/items.ts";

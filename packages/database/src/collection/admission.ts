@@ -5,7 +5,7 @@
  * rollback lies in between. A rollback ends the log of changes, but a member may still have pages of it in memory.
  */
 import { Buffer } from "node:buffer";
-import type { ReadAccess } from "@holdfast/collection/internal";
+import type { ReadAccess } from "@holdfast/collection";
 import { hasCode } from "@holdfast/environment/internal";
 import { WatchExpiredError } from "@holdfast/item-store";
 import { parsePosition } from "@holdfast/item-store/internal";

@@ -1,5 +1,5 @@
 /* The ports of a collection over the calls that clients and commands send to a member. It does not load the code of collections. */
-import type { CollectionStore, Item, Reads, Subject, Writes } from "@holdfast/collection/internal";
+import type { CollectionStore, Item, Reads, Subject, Writes } from "@holdfast/collection";
 import { cancellable, checkLive, type SignalOptions } from "@holdfast/environment/internal";
 import {
   COLLECTION_DEFINITIONS,

@@ -18,10 +18,10 @@ import {
   type Release,
   type Shelf,
   type WriteAccess,
-} from "@holdfast/collection/internal";
+} from "@holdfast/collection";
 import { optionsOf, signalOf } from "@holdfast/environment/internal";
 import { type Codec, DecodedWatcher, type Watcher, type WatchEvent } from "@holdfast/item-store/internal";
-import { asMigration, outsideBodies } from "@holdfast/volume-node/light";
+import { asMigration, outsideBodies } from "@holdfast/volume-node";
 import { type KeyWatchOptions, WATCH_OPTIONS } from "../items/items.ts";
 import { repeatAfter } from "../calls/remedies.ts";
 import type { JOIN } from "../transactions/transaction-types.ts";

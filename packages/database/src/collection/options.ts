@@ -1,11 +1,5 @@
 /* Checks the options of `collection` and `collections`, before anything is created. */
-import {
-  checkSchema,
-  declaredOf,
-  migrationsOf,
-  type Release,
-  WORK_OPTIONS,
-} from "@holdfast/collection/internal";
+import { checkSchema, declaredOf, migrationsOf, type Release, WORK_OPTIONS } from "@holdfast/collection";
 import {
   checkBoolean,
   checkText,

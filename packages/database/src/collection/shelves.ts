@@ -8,7 +8,7 @@ import { Buffer } from "node:buffer";
 import { randomUUID } from "node:crypto";
 import { type FileHandle, open, unlink } from "node:fs/promises";
 import { join } from "node:path";
-import { KEPT_RESULTS, type Shelf } from "@holdfast/collection/internal";
+import { KEPT_RESULTS, type Shelf } from "@holdfast/collection";
 import { KIB } from "@holdfast/environment/internal";
 import { FileError } from "@holdfast/text";
 

@@ -2,9 +2,16 @@
 import { realpath } from "node:fs/promises";
 import { devicePath } from "@holdfast/block-device/internal";
 import { FileError } from "@holdfast/text";
-import type { OpenVolumeOptions } from "@holdfast/volume-node";
-import { openByPlan, type VolumePort } from "@holdfast/volume-node/internal";
-import { capPathOf, isOfFolder, type OpeningPlan, readCap, statOf } from "@holdfast/volume-node/light";
+import {
+  capPathOf,
+  isOfFolder,
+  openByPlan,
+  type OpeningPlan,
+  type OpenVolumeOptions,
+  readCap,
+  statOf,
+  type VolumePort,
+} from "@holdfast/volume-node";
 import { Growth } from "./growth.ts";
 
 /** How a command grows a volume. */

@@ -11,19 +11,20 @@ import { JOURNAL_ENTRY_BYTES_MAX, LONG_VALUE_BYTES_MAX } from "@holdfast/item-st
 import { formatSize } from "@holdfast/text";
 import { GrowRefusedError } from "@holdfast/volume";
 import { nodeClock } from "@holdfast/platform-node";
-import type { OpenVolumeOptions } from "@holdfast/volume-node";
-import { openByPlan, type VolumePort } from "@holdfast/volume-node/internal";
 import {
   type AutomaticRemedy,
   FIRST_SIZE_BYTES,
   growDevice,
   growthRoomOf,
   inSteps,
+  openByPlan,
   type OpeningPlan,
+  type OpenVolumeOptions,
   seriesFrom,
   superOf,
+  type VolumePort,
   volumeSizeOf,
-} from "@holdfast/volume-node/light";
+} from "@holdfast/volume-node";
 import { FullError, SHORTAGES } from "../opening/errors.ts";
 import { type Growing, withRoom } from "../calls/remedies.ts";
 

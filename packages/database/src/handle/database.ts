@@ -2,8 +2,14 @@
 import type { CollectionRehearsal, IndexDeclarations } from "@holdfast/collection";
 import { refusalOf } from "@holdfast/item-store/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
-import { type DatabaseStatus, type ValueEncoding, Volume } from "@holdfast/volume-node";
-import { flushBackup, type VolumePort } from "@holdfast/volume-node/internal";
+import {
+  type DatabaseStatus,
+  flushBackup,
+  outsideBodies,
+  type ValueEncoding,
+  Volume,
+  type VolumePort,
+} from "@holdfast/volume-node";
 import {
   cancellable,
   checkText,
@@ -11,7 +17,6 @@ import {
   signalOf,
   type SignalOptions,
 } from "@holdfast/environment/internal";
-import { outsideBodies } from "@holdfast/volume-node/light";
 import { isLedgerName } from "../limits/ledger-name.ts";
 import type { QueueOptions } from "../queue/options.ts";
 import { openQueue, type Queue } from "../queue/queue.ts";

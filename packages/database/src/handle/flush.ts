@@ -2,8 +2,7 @@
  * Makes relaxed writes durable on demand. All processes write through one page cache, so one flush of the file covers them all.
  */
 import { cancellable, checkLive, defer, hasCode } from "@holdfast/environment/internal";
-import type { VolumePort } from "@holdfast/volume-node/internal";
-import type { Lasting, BoundHandle } from "@holdfast/volume-node/light";
+import type { BoundHandle, Lasting, VolumePort } from "@holdfast/volume-node";
 
 /** Flushes the volume. If the membership ends meanwhile, the flush is retried after rejoining. */
 export async function flush(volume: Lasting<VolumePort>, signal: AbortSignal | undefined): Promise<void> {

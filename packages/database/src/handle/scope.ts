@@ -3,14 +3,14 @@ import { type Cancel, cancellable, onAbort, withAnySignal } from "@holdfast/envi
 import { type CloseOptions, ReadOnlyError } from "@holdfast/member";
 import { type ItemOwner, WEIGHTS } from "@holdfast/item-store/internal";
 import { ClosedError } from "@holdfast/volume";
-import type { VolumePort } from "@holdfast/volume-node/internal";
 import {
   type Caller,
   type Lasting,
   type Membership,
   pendingCalls,
   refusalInMigration,
-} from "@holdfast/volume-node/light";
+  type VolumePort,
+} from "@holdfast/volume-node";
 import { Shutdown } from "../queue/shutdown.ts";
 import type { SharedVolume } from "../opening/shared-volume.ts";
 

@@ -1,8 +1,13 @@
 /* The status of a database. It always answers: if the server or the disk does not, that is the status. */
 import { withAnySignal } from "@holdfast/environment/internal";
-import type { DatabaseStatus } from "@holdfast/volume-node";
-import type { VolumePort } from "@holdfast/volume-node/internal";
-import { healthOf, readContents, sourceOfMember, unknownHealth } from "@holdfast/volume-node/light";
+import {
+  type DatabaseStatus,
+  healthOf,
+  readContents,
+  sourceOfMember,
+  unknownHealth,
+  type VolumePort,
+} from "@holdfast/volume-node";
 import type { SharedVolume } from "../opening/shared-volume.ts";
 
 /** An election or a recovery usually ends within this many milliseconds. */

@@ -18,8 +18,7 @@ import {
   TOLD_TEXT,
   VALUES_PROPERTY,
 } from "@holdfast/values";
-import type { ValueEncoding } from "@holdfast/volume-node";
-import { type Lasting } from "@holdfast/volume-node/light";
+import type { Lasting, ValueEncoding } from "@holdfast/volume-node";
 import type { Scope } from "../handle/scope.ts";
 
 interface Parts {

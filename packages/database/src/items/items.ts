@@ -42,7 +42,7 @@ import {
   type Watcher,
   type WatchEvent,
 } from "@holdfast/item-store/internal";
-import { outsideMigration, pendingCalls, refusalInMigration } from "@holdfast/volume-node/light";
+import { outsideMigration, pendingCalls, refusalInMigration } from "@holdfast/volume-node";
 import {
   changeOf,
   INCREMENT_OPTIONS,

@@ -12,8 +12,13 @@ import {
 } from "@holdfast/item-store/internal";
 import { ReadOnlyError } from "@holdfast/member";
 import { VolumeError } from "@holdfast/volume";
-import type { VolumePort } from "@holdfast/volume-node/internal";
-import { hasEarlierFormat, type Lasting, type Membership, type Work } from "@holdfast/volume-node/light";
+import {
+  hasEarlierFormat,
+  type Lasting,
+  type Membership,
+  type VolumePort,
+  type Work,
+} from "@holdfast/volume-node";
 import { change } from "../calls/remedies.ts";
 import { replacePredecessor, type ReplacingOptions } from "../handle/replacing.ts";
 import type { SharedVolume } from "../opening/shared-volume.ts";

@@ -15,8 +15,7 @@ import {
 } from "@holdfast/item-store/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { encodingOf } from "@holdfast/values";
-import type { VolumePort } from "@holdfast/volume-node/internal";
-import { CallChecks, isInMigration } from "@holdfast/volume-node/light";
+import { CallChecks, isInMigration, type VolumePort } from "@holdfast/volume-node";
 import { DatasetEncoding } from "./dataset-encoding.ts";
 import { isLedgerName } from "../limits/ledger-name.ts";
 import { limitRequestOf, openLimit } from "../limits/open-limit.ts";

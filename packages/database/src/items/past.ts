@@ -17,7 +17,7 @@ import {
   type Snapshot,
   type SnapshotInfo,
 } from "@holdfast/item-store/internal";
-import type { Lasting, Membership } from "@holdfast/volume-node/light";
+import type { Lasting, Membership } from "@holdfast/volume-node";
 import { equalBytes } from "@holdfast/wire-format/internal";
 import { keysOf, requireKey } from "./arguments.ts";
 import { scanOrRefusal } from "../calls/call-errors.ts";

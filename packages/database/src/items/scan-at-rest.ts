@@ -1,7 +1,7 @@
 /* The scans of a database that was opened only for reading. Its volume may be *at rest*: without any member. */
 import { type DatasetPort, type Pages, ScanExpiredError, type ScanPlan } from "@holdfast/item-store/internal";
 import { NoRestError } from "@holdfast/member";
-import { type BoundHandle, type Lasting, pagesAtRest } from "@holdfast/volume-node/light";
+import { type BoundHandle, type Lasting, pagesAtRest } from "@holdfast/volume-node";
 
 interface ReaderScan {
   readonly planIn: (present: DatasetPort) => ScanPlan;

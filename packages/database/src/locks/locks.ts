@@ -15,7 +15,7 @@ import {
 import { SupersededError } from "@holdfast/item-store";
 import type { Lock } from "@holdfast/lock-client";
 import { nodeClock } from "@holdfast/platform-node";
-import type { VolumePort } from "@holdfast/volume-node/internal";
+import type { VolumePort } from "@holdfast/volume-node";
 import type { DatabaseLock, Lead } from "./database-lock.ts";
 import { Leadership } from "./leadership.ts";
 import { checkReplaces, replacePredecessor, type ReplacingOptions } from "../handle/replacing.ts";

@@ -17,8 +17,7 @@ import {
   type ObjectStore,
   type PutOptions,
 } from "@holdfast/object-store/internal";
-import type { VolumePort } from "@holdfast/volume-node/internal";
-import type { Membership, Work, Lasting } from "@holdfast/volume-node/light";
+import type { Lasting, Membership, VolumePort, Work } from "@holdfast/volume-node";
 import { ObjectStream } from "./object-stream.ts";
 import { afterAttempt } from "../calls/remedies.ts";
 import type { SharedVolume } from "../opening/shared-volume.ts";

@@ -13,8 +13,13 @@ import {
 } from "@holdfast/environment/internal";
 import type { AppendOptions, ObjectStore, OpenObject, PutOptions } from "@holdfast/object-store";
 import { WEIGHTS } from "@holdfast/item-store/internal";
-import type { IndependenceOptions } from "@holdfast/volume-node";
-import { CallChecks, isInMigration, lastingStore, openStores } from "@holdfast/volume-node/light";
+import {
+  CallChecks,
+  type IndependenceOptions,
+  isInMigration,
+  lastingStore,
+  openStores,
+} from "@holdfast/volume-node";
 import { CallReporter, reportCalls } from "../calls/call-reporter.ts";
 import { closerOf, closeWithScope, steps } from "../handle/dropped.ts";
 import { ObjectWrites } from "./object-writes.ts";

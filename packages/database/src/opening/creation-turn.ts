@@ -11,7 +11,7 @@ import { deferAsync, sleep, VOLUME_MODE } from "@holdfast/environment/internal";
 import { clearInterval, setInterval } from "@holdfast/environment/real-time";
 import { rm } from "@holdfast/host/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { draftsIn, newDraftPath, statOf, tryLockFile } from "@holdfast/volume-node/light";
+import { draftsIn, newDraftPath, statOf, tryLockFile } from "@holdfast/volume-node";
 
 /** A draft without a lock counts as abandoned when it has not been modified for this long. */
 const DRAFT_SILENCE_MS = 3000;

@@ -6,7 +6,7 @@
 import { isError } from "@holdfast/environment/internal";
 import { setImmediate } from "@holdfast/environment/real-time";
 import type { Durability } from "@holdfast/item-store";
-import type { LastingVolume } from "@holdfast/volume-node/light";
+import type { LastingVolume } from "@holdfast/volume-node";
 import type { VolumeFile } from "./volume-file.ts";
 
 /** The `ExitWatch` objects of this thread. They share one listener, because Node.js warns of more than ten. */

@@ -18,7 +18,7 @@ import {
   statOf,
   syncFolder,
   VOLUME_NAME,
-} from "@holdfast/volume-node/light";
+} from "@holdfast/volume-node";
 import { FOLDER_LABEL } from "@holdfast/volume/internal";
 import type { BackupOption } from "../backup/backup-option.ts";
 import { checkOutsideBuildOutput } from "./build-output.ts";

@@ -24,9 +24,13 @@ import {
   writeBatch,
   writeByLane,
 } from "@holdfast/item-store/internal";
-import type { OpenVolumeOptions } from "@holdfast/volume-node";
-import type { VolumePort } from "@holdfast/volume-node/internal";
-import { FIRST_SIZE_BYTES, type Lasting, VOLUME_NAME } from "@holdfast/volume-node/light";
+import {
+  FIRST_SIZE_BYTES,
+  type Lasting,
+  type OpenVolumeOptions,
+  VOLUME_NAME,
+  type VolumePort,
+} from "@holdfast/volume-node";
 import { scanOrRefusal } from "../calls/call-errors.ts";
 import { CallReporter } from "../calls/call-reporter.ts";
 import { LocationError } from "./errors.ts";

@@ -20,13 +20,7 @@ import {
 } from "@holdfast/environment/internal";
 import { formatVolume, VolumeError } from "@holdfast/volume";
 import { nodeRandom } from "@holdfast/platform-node";
-import {
-  isOfFolder,
-  isUnfinishedFile,
-  removeDraftsBeside,
-  statOf,
-  VOLUME_NAME,
-} from "@holdfast/volume-node/light";
+import { isOfFolder, isUnfinishedFile, removeDraftsBeside, statOf, VOLUME_NAME } from "@holdfast/volume-node";
 import { LocationError } from "./errors.ts";
 import { type Creation, prepareFolder } from "./folder.ts";
 import { ProgramClock } from "./program-clock.ts";

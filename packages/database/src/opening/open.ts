@@ -6,7 +6,7 @@ import {
   isUnfinishedCopy,
   recordCap,
   VOLUME_OPTIONS,
-} from "@holdfast/volume-node/light";
+} from "@holdfast/volume-node";
 import { readInfo } from "@holdfast/item-store/internal";
 import { BackupOption } from "../backup/backup-option.ts";
 import { outcomeOfCall } from "../calls/call-errors.ts";

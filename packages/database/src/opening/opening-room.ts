@@ -1,6 +1,6 @@
 /* Refuses an opening if this process has too few file descriptors for another database. */
 import { cancellable, defer, hasCode } from "@holdfast/environment/internal";
-import { lackOfDescriptors } from "@holdfast/volume-node/light";
+import { lackOfDescriptors } from "@holdfast/volume-node";
 import { TooManyDatabasesError } from "./errors.ts";
 import type { Creation } from "./folder.ts";
 import { findVolume, type FoundVolume, MEMORY } from "./location.ts";

@@ -1,5 +1,5 @@
 /* For commands that need what a handle hides, such as keys in bytes and the properties of datasets. */
-import type { VolumePort } from "@holdfast/volume-node/internal";
+import type { VolumePort } from "@holdfast/volume-node";
 import { Database } from "../handle/database.ts";
 
 /** Reads from the volume below a handle. `read` runs again if the process has to join meanwhile. */

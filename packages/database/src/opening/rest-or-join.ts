@@ -9,9 +9,15 @@ import { DeviceError, hasCode, isError, sleep } from "@holdfast/environment/inte
 import { openForCopies } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { unlessCode } from "@holdfast/platform-node/internal";
-import type { OpenVolumeOptions } from "@holdfast/volume-node";
-import { openByPlan, type VolumePort } from "@holdfast/volume-node/internal";
-import { hasEarlierFormat, Opening, type OpeningPlan, refuseOlderMembers } from "@holdfast/volume-node/light";
+import {
+  hasEarlierFormat,
+  openByPlan,
+  Opening,
+  type OpeningPlan,
+  type OpenVolumeOptions,
+  refuseOlderMembers,
+  type VolumePort,
+} from "@holdfast/volume-node";
 
 /** The pause of a reader between two looks at a volume that another process is about to upgrade. */
 const UPGRADE_PAUSE_MS = 200;

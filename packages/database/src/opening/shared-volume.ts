@@ -10,19 +10,17 @@ import { type FormatState, PRESENT_FORMAT } from "@holdfast/values";
 import {
   CallTelemetry,
   findTelemetry,
+  type Lasting,
+  LastingVolume,
   openByPlan,
+  type OpeningPlan,
+  RUNNING_CALLS_MAX,
   ServerThread,
   type TelemetryApi,
   type VolumePort,
-} from "@holdfast/volume-node/internal";
-import {
-  type Lasting,
-  LastingVolume,
-  type OpeningPlan,
-  RUNNING_CALLS_MAX,
   WatchedBodies,
   type Work,
-} from "@holdfast/volume-node/light";
+} from "@holdfast/volume-node";
 import { DatabaseBackup } from "../backup/database-backup.ts";
 import { Tenure } from "../backup/tenure.ts";
 import type { Instruments } from "../calls/call-reporter.ts";

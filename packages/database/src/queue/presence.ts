@@ -8,7 +8,7 @@ import { devicePath } from "@holdfast/block-device/internal";
 import { type Cancel, hexId, type MemberSocket, SILENT_LOGGER } from "@holdfast/environment/internal";
 import { identityOf, type StoredProcess, type WorkerIdentity } from "@holdfast/job-queue/internal";
 import { backgroundClock, createNodeTransport, nodeProcesses } from "@holdfast/platform-node/internal";
-import { type HostEvidence, hostEvidence } from "@holdfast/volume-node/light";
+import { type HostEvidence, hostEvidence } from "@holdfast/volume-node";
 import type { SharedVolume } from "../opening/shared-volume.ts";
 
 /** The delay before the sockets of dead processes are removed. By then the workers of a new process have checked them. */

@@ -23,7 +23,7 @@ import {
   TransactionPort,
   WEIGHTS,
 } from "@holdfast/item-store/internal";
-import { type BoundHandle, type Membership, OptionalWrites } from "@holdfast/volume-node/light";
+import { type BoundHandle, type Membership, OptionalWrites } from "@holdfast/volume-node";
 import type { DatasetEncoding } from "../items/dataset-encoding.ts";
 import { Tally, TallyShards } from "../limits/tally.ts";
 import { noteThrownByProgram } from "../calls/call-errors.ts";

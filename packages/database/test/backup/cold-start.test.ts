@@ -1,7 +1,7 @@
 /* How `open` makes a missing folder from its backup. */
 import { mkdir, readdir, utimes, writeFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
-import { draftsIn, tryLockFile } from "@holdfast/volume-node/light";
+import { draftsIn, tryLockFile } from "@holdfast/volume-node";
 import { newFolder } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { createInTurn } from "../../src/opening/creation-turn.ts";

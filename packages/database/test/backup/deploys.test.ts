@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { readFile, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { listMoments, openBucket } from "@holdfast/backup/internal";
+import { listMoments, openBucket } from "@holdfast/backup";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { newFolder } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";

@@ -2,11 +2,17 @@
 import { randomBytes } from "node:crypto";
 import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { type BackupSettings, type Bucket, ContinuousBackup, openBucket, withMoment } from "@holdfast/backup";
-import { NoRoomError } from "@holdfast/backup/internal";
+import {
+  type BackupSettings,
+  type Bucket,
+  ContinuousBackup,
+  NoRoomError,
+  openBucket,
+  withMoment,
+} from "@holdfast/backup";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { BackupError } from "@holdfast/member";
-import { openByPlan, restoreVolumeBy } from "@holdfast/volume-node/internal";
+import { openByPlan, restoreVolumeBy } from "@holdfast/volume-node";
 import { newFolder } from "@holdfast/workplace";
 import { timeOptions } from "@holdfast/workplace/times";
 import { expect, onTestFinished, test, vi } from "vitest";

@@ -2,9 +2,9 @@
 import { execFile } from "node:child_process";
 import { cp, rename, rm } from "node:fs/promises";
 import { join } from "node:path";
-import { openBucket, withMoment } from "@holdfast/backup/internal";
+import { openBucket, withMoment } from "@holdfast/backup";
 import { SILENT_LOGGER } from "@holdfast/environment";
-import { restoreVolumeBy } from "@holdfast/volume-node/internal";
+import { restoreVolumeBy } from "@holdfast/volume-node";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder, Program } from "@holdfast/workplace";
 import { expect, inject, onTestFinished, test } from "vitest";

@@ -1,6 +1,6 @@
 /* Each request for a blob is held until a second one has begun, so these tests hang if objects travel one at a time. */
 import { randomBytes } from "node:crypto";
-import { type Bucket, openBucket, verifyMoments } from "@holdfast/backup/internal";
+import { type Bucket, openBucket, verifyMoments } from "@holdfast/backup";
 import { expect, onTestFinished, test } from "vitest";
 import { backedUp, contentOf } from "./stage.ts";
 

@@ -3,7 +3,7 @@ import { randomBytes } from "node:crypto";
 import { copyFile, mkdir, readFile, rm, writeFile } from "node:fs/promises";
 import { basename, dirname } from "node:path";
 import { buffer } from "node:stream/consumers";
-import { type Bucket, openBucket, verifyMoments, withMoment } from "@holdfast/backup/internal";
+import { type Bucket, openBucket, verifyMoments, withMoment } from "@holdfast/backup";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { BackupError } from "@holdfast/member";
 import { newFolder } from "@holdfast/workplace";

@@ -2,10 +2,10 @@
 import { readdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join, sep } from "node:path";
 import { buffer } from "node:stream/consumers";
-import { type Bucket, openBucket, TIMES, withMoment } from "@holdfast/backup/internal";
+import { type Bucket, openBucket, TIMES, withMoment } from "@holdfast/backup";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { unlessCode } from "@holdfast/platform-node/internal";
-import { restoreVolumeBy } from "@holdfast/volume-node/internal";
+import { restoreVolumeBy } from "@holdfast/volume-node";
 import { newFolder } from "@holdfast/workplace";
 import { onTestFinished, vi } from "vitest";
 import type { ContinuousBackupOptions, Database, OpenOptions } from "../../src/index.ts";

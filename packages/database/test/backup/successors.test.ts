@@ -1,9 +1,9 @@
 /* The only database that is left owns the address, and no other one confirms a write. */
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
-import { ContinuousBackup, listMoments, openBucket } from "@holdfast/backup/internal";
+import { ContinuousBackup, listMoments, openBucket } from "@holdfast/backup";
 import { SILENT_LOGGER } from "@holdfast/environment";
-import { openByPlan } from "@holdfast/volume-node/internal";
+import { openByPlan } from "@holdfast/volume-node";
 import { newFolder } from "@holdfast/workplace";
 import { timeOptions } from "@holdfast/workplace/times";
 import { expect, onTestFinished, test } from "vitest";

@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { appendFile, rm, truncate } from "node:fs/promises";
 import { basename } from "node:path";
 import { gzipSync } from "node:zlib";
-import { type HistoryMoments, listMoments, openBucket, verifyMoments } from "@holdfast/backup/internal";
+import { type HistoryMoments, listMoments, openBucket, verifyMoments } from "@holdfast/backup";
 import { expect, test } from "vitest";
 import { backedUp } from "./stage.ts";
 

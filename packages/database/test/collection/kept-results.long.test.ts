@@ -2,7 +2,7 @@
 import { spawnSync } from "node:child_process";
 import { mkdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { KEPT_RESULTS } from "@holdfast/collection/internal";
+import { KEPT_RESULTS } from "@holdfast/collection";
 import { makeVolume, restoreVolume, type Volume } from "@holdfast/volume-node";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { KEY, serve } from "@holdfast/volume-node/test/remote/stage";

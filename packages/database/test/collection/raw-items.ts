@@ -1,6 +1,6 @@
 /* The items of the collection "things", as an earlier release or a tool sees them. */
 import { join } from "node:path";
-import type { Writes } from "@holdfast/collection/internal";
+import type { Writes } from "@holdfast/collection";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { storeOver, subjectOf } from "../../src/collection/called-store.ts";
 

@@ -1,7 +1,7 @@
 /* A release is tried on all records before it writes one. */
 import { DeviceError } from "@holdfast/environment";
 import { ScanExpiredError } from "@holdfast/item-store";
-import { ReopeningError } from "@holdfast/volume-node/light";
+import { ReopeningError } from "@holdfast/volume-node";
 import { newFolder } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
 import * as z from "zod";

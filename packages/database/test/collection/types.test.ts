@@ -2,9 +2,8 @@
 import * as v from "valibot";
 import { expect, expectTypeOf, test } from "vitest";
 import * as z from "zod";
-import type { RecordReader, RecordWriter, Where } from "@holdfast/collection";
-import { is } from "@holdfast/collection/is";
-import { type Collection, isHoldfastError } from "../../src/index.ts";
+import { is, type RecordReader, type RecordWriter, type Where } from "@holdfast/collection";
+import type { Collection } from "../../src/index.ts";
 import { openHere } from "../stage.ts";
 
 interface User {
@@ -60,20 +59,6 @@ test("a range may stand in a variable, and the values of a literal are still che
   expectTypeOf<{ prefix: Date[] }>().not.toExtend<Range>();
   // @ts-expect-error -- The index has two fields.
   await expect(users.by("rank").count({ prefix: ["red", 9, 9] })).rejects.toThrow(RangeError);
-});
-
-test("the code of an error narrows it to its issues and facts", async () => {
-  const db = await openHere(":memory:");
-  const users = await db.collection("users", { validator: z.object({ email: z.email() }) });
-
-  const error: unknown = await users.put("ada", { email: "ada" }).catch((thrown: unknown) => thrown);
-
-  if (!isHoldfastError(error)) throw error;
-  expect(error.facts["anything"]).toBeUndefined();
-  expectTypeOf(error).not.toHaveProperty("issues");
-  if (error.code !== "ERR_HOLDFAST_RECORD_INVALID") throw error;
-  expectTypeOf(error.facts.field).toEqualTypeOf<string>();
-  expect([error.facts.field, error.issues.length]).toEqual(["email", 1]);
 });
 
 const ZOD = z.object({

@@ -1,7 +1,6 @@
 /* The status names the migrations and the builds that are not finished. */
 import { join } from "node:path";
-import type { CollectionWorkOptions } from "@holdfast/collection";
-import { declaredOf, declareIndexes, readIndexes } from "@holdfast/collection/internal";
+import { type CollectionWorkOptions, declaredOf, declareIndexes, readIndexes } from "@holdfast/collection";
 import { buildKeysOf } from "@holdfast/item-store/internal";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder } from "@holdfast/workplace";

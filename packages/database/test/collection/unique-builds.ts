@@ -7,7 +7,7 @@ import {
   declareIndexes,
   readIndexes,
   type Writes,
-} from "@holdfast/collection/internal";
+} from "@holdfast/collection";
 import type { Dataset } from "@holdfast/item-store";
 import { PRESENT_FORMAT, STRUCTURED } from "@holdfast/values";
 import { expect } from "vitest";

@@ -1,6 +1,5 @@
 /* Queries at the limits of their memory, and one record beyond. The tests share one collection, because filling it is most of their cost. */
-import type { RecordPage } from "@holdfast/collection";
-import { is } from "@holdfast/collection/is";
+import { is, type RecordPage } from "@holdfast/collection";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import type { Collection, Database } from "../../src/index.ts";
 import { all, openPatiently } from "../stage.ts";

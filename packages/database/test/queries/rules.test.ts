@@ -1,5 +1,5 @@
 /* The refusals of queries, their conflicts, and the indexes that they make use of. */
-import { is } from "@holdfast/collection/is";
+import { is } from "@holdfast/collection";
 import { newFolder } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";
 import type { Value } from "../collection/model/schemas.ts";

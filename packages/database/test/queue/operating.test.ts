@@ -1,6 +1,6 @@
 /* Queues in the command, the status, the page and the metrics. */
 import { join } from "node:path";
-import { prometheusText, statusPage } from "@holdfast/http/internal";
+import { prometheusText, statusPage } from "@holdfast/http";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { errorOf, newFolder, Program, useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";

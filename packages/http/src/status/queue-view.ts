@@ -16,8 +16,7 @@ import {
   type Schedule,
   type StoredPage,
 } from "@holdfast/job-queue/internal";
-import type { QueueStatus } from "@holdfast/volume-node";
-import { abandonedJobs, type QueueSource, readQueue } from "@holdfast/volume-node/light";
+import { abandonedJobs, type QueueSource, type QueueStatus, readQueue } from "@holdfast/volume-node";
 import type { PagePlace } from "../page-trail.ts";
 import { HttpRefusal } from "../refusal.ts";
 

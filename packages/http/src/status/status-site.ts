@@ -11,8 +11,7 @@ import {
   signalWithin,
   SILENT_LOGGER,
 } from "@holdfast/environment/internal";
-import type { Overview, Volume } from "@holdfast/volume-node";
-import { readsOfDataset, reused } from "@holdfast/volume-node/light";
+import { type Overview, readsOfDataset, reused, type Volume } from "@holdfast/volume-node";
 import { checkHost } from "../host-check.ts";
 import { HttpRefusal } from "../refusal.ts";
 import { type RequestTarget, targetOf } from "../request-target.ts";

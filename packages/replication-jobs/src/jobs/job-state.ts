@@ -9,7 +9,7 @@ import { hasCode, isError, OWNER_MODE, utf8 } from "@holdfast/environment/intern
 import { despiteHolds, isThere, rename, rm } from "@holdfast/host/internal";
 import type { OutcomeState } from "@holdfast/replication";
 import { FileError } from "@holdfast/text";
-import { tryLockFile } from "@holdfast/volume-node/light";
+import { tryLockFile } from "@holdfast/volume-node";
 import { basesOfTargets, type KnownTarget, UNIDENTIFIED } from "./job-targets.ts";
 import type { ReplicationJob } from "./replication-job.ts";
 import type { ReplicationJobReport } from "./run-job.ts";

@@ -1,7 +1,7 @@
 import { COPY_MARK } from "@holdfast/environment/internal";
 import { formatFilled, type Member } from "@holdfast/member/internal";
 import { formatVolume } from "@holdfast/volume";
-import { makerPorts } from "@holdfast/volume-node/internal";
+import { makerPorts } from "@holdfast/volume-node";
 
 /** Formats a new target. With a mark for `main`, it never passes for an empty database, whenever its first run is killed. */
 export function targetFormatter(

@@ -9,7 +9,7 @@ import { clearTimeout, setImmediate, setTimeout } from "@holdfast/environment/re
 import { COMMAND_FAREWELL, type ServerSessions, startServerSessions } from "@holdfast/net-reliable/internal";
 import { nodePorts } from "@holdfast/platform-node";
 import { type EndpointAccess, serveEndpoint } from "@holdfast/replication";
-import { privateSocketDirectory } from "@holdfast/volume-node/light";
+import { privateSocketDirectory } from "@holdfast/volume-node";
 import { REMOTE_TIMING } from "./remote-timing.ts";
 
 /** The parameters of a meeting. */

@@ -15,8 +15,7 @@ import { hasSecrets, withoutSecrets } from "@holdfast/environment/internal";
 import { isDatasetName } from "@holdfast/item-store/internal";
 import { checkStoreName } from "@holdfast/object-store/internal";
 import { requirePosix, UsageError } from "@holdfast/text";
-import { endsAsFolder, VOLUME_NAME, volumeInFolder } from "@holdfast/volume-node/light";
-import { factsOfPath } from "@holdfast/volume-node/locations";
+import { endsAsFolder, factsOfPath, VOLUME_NAME, volumeInFolder } from "@holdfast/volume-node";
 
 /** A side on the host where it is opened. */
 export type LocalSide = FileSystemSide | VolumeSide;

@@ -2,10 +2,15 @@
 import { defer } from "@holdfast/environment/internal";
 import { NoRestError, openNewestCommit } from "@holdfast/member/internal";
 import { type VolumeEndpoint, VolumeEndpointError } from "@holdfast/volume-endpoint";
-import type { OpenVolumeOptions } from "@holdfast/volume-node";
-import { openByPlan } from "@holdfast/volume-node/internal";
-import { hasEarlierFormat, type Membership, LastingVolume, noticeLog } from "@holdfast/volume-node/light";
-import { openGrowing } from "@holdfast/database/internal";
+import {
+  hasEarlierFormat,
+  LastingVolume,
+  type Membership,
+  noticeLog,
+  openByPlan,
+  type OpenVolumeOptions,
+} from "@holdfast/volume-node";
+import { openGrowing } from "@holdfast/database";
 import type { VolumeSide } from "./side-address.ts";
 
 /** A volume that is idle for this long is closed, so that its disk can be removed. */

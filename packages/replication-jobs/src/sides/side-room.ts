@@ -1,7 +1,7 @@
 /* Space on a receiving volume: grows it, and explains to its owner when it is too small. */
 import { stat } from "node:fs/promises";
 import { devicePath } from "@holdfast/block-device/internal";
-import { LONGEST_SHARE } from "@holdfast/database/internal";
+import { LONGEST_SHARE } from "@holdfast/database";
 import {
   blockOffset,
   hasCode,
@@ -10,7 +10,7 @@ import {
   pathOperand,
   suggestedCommand,
 } from "@holdfast/environment/internal";
-import { growDevice, superOf, volumeSizeOf } from "@holdfast/volume-node/light";
+import { growDevice, superOf, volumeSizeOf } from "@holdfast/volume-node";
 import { GROWTH_BLOCKS_MIN } from "@holdfast/volume/internal";
 import type { SideCalls } from "./side-membership.ts";
 

@@ -29,7 +29,7 @@ import {
   superOf,
   VOLUME_NAME,
   volumeSizeOf,
-} from "@holdfast/volume-node/light";
+} from "@holdfast/volume-node";
 import { targetFormatter } from "./format-target.ts";
 import { sideText, type VolumeSide } from "./side-address.ts";
 import { type MembershipOptions, sideCalls } from "./side-membership.ts";

@@ -5,7 +5,7 @@ import type { SignalOptions } from "@holdfast/environment";
 import type { Change, Entry } from "@holdfast/item-store";
 import type { LockList } from "@holdfast/lock-protocol";
 import type { FenceOptions, TuneChange } from "@holdfast/member";
-import type { Caller } from "@holdfast/remote/internal";
+import type { Caller } from "@holdfast/remote";
 import type { FenceReply, StatusReply } from "@holdfast/volume";
 
 /** Which items to read; see the scan command. */

@@ -27,7 +27,7 @@ import {
   type ServedVolume,
   type ServedVolumeAtRest,
   type Source,
-} from "@holdfast/remote/internal";
+} from "@holdfast/remote";
 import type { Access, VolumeCaller } from "./access.ts";
 import type { MemberCaller } from "./member-caller.ts";
 import { pagesAtRest } from "./scan-at-rest.ts";

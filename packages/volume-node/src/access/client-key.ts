@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { checkClientName } from "@holdfast/remote/internal";
+import { checkClientName } from "@holdfast/remote";
 
 /** Makes a key of 256 random bits for the client `name`: 1 to 64 letters, digits, dots, dashes and underscores. */
 export function makeClientKey(name: string): string {

@@ -36,7 +36,7 @@ import {
   tuneVolume,
   writableName,
   writeItems,
-} from "@holdfast/remote/internal";
+} from "@holdfast/remote";
 import type { FenceReply, StatusReply } from "@holdfast/volume";
 import type { Access, AccessFence, AccessScan, VolumeCaller } from "./access.ts";
 

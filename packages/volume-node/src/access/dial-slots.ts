@@ -2,7 +2,7 @@
  * Limits the concurrent dials of the clients in one process. A member cuts off more than 64 handshakes of one host, and hundreds of dials
  * at once would keep this process from finishing any of them in time.
  */
-import { BoundedSemaphore } from "@holdfast/remote/internal";
+import { BoundedSemaphore } from "@holdfast/remote";
 
 const DIALS_MAX = 32;
 

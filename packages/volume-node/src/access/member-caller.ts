@@ -2,7 +2,7 @@
 import type { Cancel } from "@holdfast/environment";
 import { type Dataset, portOf } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { type Call, type CallOptions, DirectCaller, hostingOf } from "@holdfast/remote/internal";
+import { type Call, type CallOptions, DirectCaller, hostingOf } from "@holdfast/remote";
 import type { Volume } from "../volume.ts";
 import type { Access, VolumeCaller } from "./access.ts";
 

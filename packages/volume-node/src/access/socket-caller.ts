@@ -1,6 +1,6 @@
 /* Calls through a member that runs on this host. */
 import { nodePorts } from "@holdfast/platform-node";
-import { callLocally, type LocalCallerOptions, type LocalProof } from "@holdfast/remote/internal";
+import { callLocally, type LocalCallerOptions, type LocalProof } from "@holdfast/remote";
 import type { LocalSuper } from "../files/super-of.ts";
 import type { VolumeCaller } from "./access.ts";
 

@@ -1,6 +1,6 @@
 import { openBlockDevice } from "@holdfast/block-device";
 import { deferAsync, type Logger, SILENT_LOGGER } from "@holdfast/environment/internal";
-import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
+import { isMemberAddress, needsDisk } from "@holdfast/remote";
 import {
   FOLDER_LABEL,
   readSuperToRenew,

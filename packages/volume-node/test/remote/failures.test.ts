@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { LEAVING_MS, RESUME_MS } from "@holdfast/remote/internal";
+import { LEAVING_MS, RESUME_MS } from "@holdfast/remote";
 import { expect, test } from "vitest";
 import { openPatientVolume } from "../patient-volume.ts";
 import { all, clientOf, codeOf, givenTime, PATIENTLY, serve, volumeOfFile, wireTo } from "./stage.ts";

@@ -10,6 +10,7 @@ import {
   CLIENT_BYTES_MAX,
   CLIENT_TIMING,
   confirmReads,
+  FairScheduler,
   getValue,
   MEMBER_BYTES_MAX,
   OPEN_OBJECTS_MAX,
@@ -20,10 +21,9 @@ import {
   SMALL_BYTES,
   TRANSACTIONS_MAX,
   TURN_COST,
-  FairScheduler,
   WATCHES_MAX,
   watchItems,
-} from "@holdfast/remote/internal";
+} from "@holdfast/remote";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { SLOT_MS_MAX } from "../../src/access/dial-slots.ts";
 import {

@@ -1,5 +1,5 @@
 import { NameClaim, NAMED_LOCK_COMMANDS } from "@holdfast/lock-protocol/internal";
-import { CALLS, destroyDataset, getValue, relayLock } from "@holdfast/remote/internal";
+import { CALLS, destroyDataset, getValue, relayLock } from "@holdfast/remote";
 import { expect, test } from "vitest";
 import { makeClientKey } from "../../src/index.ts";
 import { all, clientOf, codeOf, EVERYTHING, KEY, linkTo, serve, volumeOfFile, connect } from "./stage.ts";

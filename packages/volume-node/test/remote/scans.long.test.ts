@@ -1,5 +1,4 @@
-import type { RemoteDataset } from "@holdfast/remote";
-import { MEMBER_SCANS_MAX, OpenScans, SCANS_MAX } from "@holdfast/remote/internal";
+import { MEMBER_SCANS_MAX, OpenScans, type RemoteDataset, SCANS_MAX } from "@holdfast/remote";
 import { expect, test } from "vitest";
 import { collectGarbage, generation, KEYS_COUNT, tally } from "../scan-stage.ts";
 import { all, clientOf, codeOf, serve, volumeOfFile, wireTo } from "./stage.ts";

@@ -3,14 +3,17 @@ import { once } from "node:events";
 import { type AddressInfo, connect as dial, createServer, type Socket } from "node:net";
 import { removeMemoryDevice } from "@holdfast/block-device";
 import { SILENT_LOGGER } from "@holdfast/environment";
-import type { AllowedClient, ClientService, ConnectOptions, RemoteVolume } from "@holdfast/remote";
 import {
+  type AllowedClient,
+  type ClientService,
   connect as connectWith,
+  type ConnectOptions,
   introduce,
   keyedRoute,
   Link,
   parseClientKey,
-} from "@holdfast/remote/internal";
+  type RemoteVolume,
+} from "@holdfast/remote";
 import { afterAll, onTestFinished } from "vitest";
 import { clientPorts } from "../../src/access/client-ports.ts";
 import { makeClientKey, makeVolume, type Volume } from "../../src/index.ts";

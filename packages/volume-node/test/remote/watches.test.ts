@@ -1,6 +1,6 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
-import { WATCHES_MAX } from "@holdfast/remote/internal";
+import { WATCHES_MAX } from "@holdfast/remote";
 import { expect, onTestFinished, test } from "vitest";
 import { openPatientVolume } from "../patient-volume.ts";
 import { writeUntilTrimmed } from "../trimmed-log.ts";

@@ -6,7 +6,7 @@ import { timeOptions } from "@holdfast/workplace/times";
 import { expect, test } from "vitest";
 import type { Member } from "@holdfast/member";
 import { checkVolume } from "../../src/index.ts";
-import { openByPlan, repairVolume } from "../../src/internal.ts";
+import { openByPlan, repairVolume } from "../../src/index.ts";
 import { openPatientVolume } from "../patient-volume.ts";
 
 const place = useWorkplace();

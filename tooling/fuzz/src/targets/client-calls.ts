@@ -1,7 +1,7 @@
 /*
  * The protocol of clients without the disk. The targets follow the table of calls, so a new call needs nothing here.
  */
-import { CALLS, Control, decodeFailure, Failure, Handle } from "@holdfast/remote/internal";
+import { CALLS, Control, decodeFailure, Failure, Handle } from "@holdfast/remote";
 import { type FuzzTarget, type Verdict, verdictOf } from "../target.ts";
 import { encodedSample, family } from "./family.ts";
 import { sampleOf } from "./sample-of.ts";

@@ -9,7 +9,7 @@ import {
   Section,
   VolumeFacts,
   writeEntries,
-} from "@holdfast/backup/internal";
+} from "@holdfast/backup";
 import { concatBytes } from "@holdfast/environment/internal";
 import { SavedStore } from "@holdfast/member/internal";
 import { ObjectHead } from "@holdfast/object-store/internal";

@@ -24,7 +24,7 @@ import {
   NO_BYTES,
   parseClientKey,
   serveClients,
-} from "@holdfast/remote/internal";
+} from "@holdfast/remote";
 import { FindingError, type Verdict } from "../target.ts";
 
 const PLACES = ["open", "shelf", "vault"] as const;

@@ -11,14 +11,20 @@ const INTERNAL_IMPORT = /(?:\bfrom\s+|\bimport\()"(@holdfast\/[a-z-]+)\/internal
 
 /** The main entry of a published package names each export, itself or in a list that it passes on, so that no name becomes public by accident. */
 export function namedExports(files: readonly SourceFile[]): readonly Finding[] {
+  const hidden = files
+    .filter(({ path, text }) => path.endsWith("/package.json") && text.includes('"private": true'))
+    .map(({ path }) => path.replace("package.json", ""));
   return files
+    .filter(({ path }) => !hidden.some((folder) => path.startsWith(folder)))
     .filter(({ path }) =>
-      /^(?:index|stable|error-classes|open\/adapters\/[^/]+)\.ts$/.test(path.replace(PUBLISHED_SOURCE, "")),
+      /^(?:index|stable|errors\/error-classes|open\/adapters\/[^/]+)\.ts$/.test(
+        path.replace(PUBLISHED_SOURCE, ""),
+      ),
     )
     .flatMap(({ path, text }) =>
       [
         ...withoutComments(text).matchAll(
-          /\bexport\s+(?:type\s+)?\*(?! from "@holdfast\/database\/error-classes")/g,
+          /\bexport\s+(?:type\s+)?\*(?! from "\.\/errors\/error-classes\.ts")/g,
         ),
       ].map(({ index }) => ({
         path,

@@ -13,7 +13,7 @@ interface Rows {
 const ORDERS: readonly Rows[] = [
   {
     root: APP,
-    rows: [["cli", "loader"], ["open"]],
+    rows: [["cli", "errors", "loader"], ["open"]],
   },
   {
     root: "packages/item-store/src/",

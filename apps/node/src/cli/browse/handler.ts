@@ -4,7 +4,7 @@
  */
 import type { IncomingMessage, RequestListener } from "node:http";
 import { isRangeError, messageOf, Mutex } from "@holdfast/environment/internal";
-import { checkHost, hashOf, HttpRefusal, isToken, targetOf } from "@holdfast/http/internal";
+import { checkHost, hashOf, HttpRefusal, isToken, targetOf } from "@holdfast/http";
 import { browsePage } from "./page.ts";
 import { readView } from "./read-view.ts";
 import { BROWSE_STYLE } from "./style.ts";

@@ -3,8 +3,7 @@
  *
  * An index declares no types, and 7 may be a number or text. So each possible reading is tried on the index, and the page says which it took.
  */
-import type { IndexValue } from "@holdfast/collection";
-import { folded } from "@holdfast/collection/internal";
+import { folded, type IndexValue } from "@holdfast/collection";
 import { utf8 } from "@holdfast/environment";
 import { hasTemporal, temporalOf } from "@holdfast/values";
 import { typedBytes } from "./stored-text.ts";

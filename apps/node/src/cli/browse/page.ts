@@ -13,7 +13,7 @@ import {
   shownName,
   time,
   workSection,
-} from "@holdfast/http/internal";
+} from "@holdfast/http";
 import { formatDuration, formatSize } from "@holdfast/text";
 import { contentsOf } from "./index-search.ts";
 import { shownKey, typedBytes } from "./stored-text.ts";

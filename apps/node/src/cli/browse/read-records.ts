@@ -1,8 +1,8 @@
 /* Reads the records of one page: by key or by an index, and of those the ones that contain a text. */
-import { folded, isValueTypeError } from "@holdfast/collection/internal";
+import { folded, isValueTypeError } from "@holdfast/collection";
 import type { Collection } from "@holdfast/database";
 import { utf8 } from "@holdfast/environment";
-import { type Content, HttpRefusal, markup } from "@holdfast/http/internal";
+import { type Content, HttpRefusal, markup } from "@holdfast/http";
 import { searchOf } from "./index-search.ts";
 import { tableOf } from "./record-table.ts";
 import { typedBytes, typedPrefix } from "./stored-text.ts";

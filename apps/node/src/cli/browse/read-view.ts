@@ -1,12 +1,11 @@
 /* Reads one page. Nothing here counts or skips items, so the size of a dataset does not matter. */
-import { isLedgerName, readVolume } from "@holdfast/database/internal";
+import { isLedgerName, readVolume } from "@holdfast/database";
 import { utf8 } from "@holdfast/environment";
-import { HttpRefusal, queueQueryOf, type QueueView, viewQueue } from "@holdfast/http/internal";
+import { HttpRefusal, queueQueryOf, type QueueView, viewQueue } from "@holdfast/http";
 import { type DatasetInfo, isCollection } from "@holdfast/item-store/internal";
 import { QUEUES_DATASET } from "@holdfast/job-queue/internal";
 import { shownEncodingOf } from "@holdfast/values";
-import { Volume, type WorkStatus } from "@holdfast/volume-node";
-import { readsOfDataset, readWork, sourceOfMember } from "@holdfast/volume-node/light";
+import { readsOfDataset, readWork, sourceOfMember, Volume, type WorkStatus } from "@holdfast/volume-node";
 import { readJson, readRecords } from "./read-records.ts";
 import { typedBytes, typedPrefix } from "./stored-text.ts";
 import { ALONE, IN_LIST, shownBeginning, shownBytes } from "./values.ts";

@@ -1,7 +1,7 @@
 /* Stored text on the page. What cannot be seen becomes a marked escape, and a search takes the same escapes. */
 import { isUtf8 } from "node:buffer";
 import { utf8 } from "@holdfast/environment";
-import { type Content, markup, shownName } from "@holdfast/http/internal";
+import { type Content, markup, shownName } from "@holdfast/http";
 
 const UNSEEN = /([\p{Cc}\p{Cf}\p{Cs}\p{Zl}\p{Zp}]+)/u;
 const ESCAPE = /(\\x[\da-f]{2}|\\u\{(?:10|[\da-f])?[\da-f]{1,4}\})/i;

@@ -1,4 +1,4 @@
-import { STYLE } from "@holdfast/http/internal";
+import { STYLE } from "@holdfast/http";
 
 /** The style sheet of the status page, with rules for searches and values. */
 export const BROWSE_STYLE: string = `${STYLE}

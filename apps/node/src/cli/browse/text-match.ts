@@ -1,8 +1,8 @@
 /* Finds a text in a record, and shows where it is. */
 import { inspect, types } from "node:util";
-import { folded } from "@holdfast/collection/internal";
-import { type Content, markup, shownName } from "@holdfast/http/internal";
-import { shortened } from "@holdfast/volume-node/light";
+import { folded } from "@holdfast/collection";
+import { type Content, markup, shownName } from "@holdfast/http";
+import { shortened } from "@holdfast/volume-node";
 import { textOfTemporal } from "../output/inspected.ts";
 import { shownText } from "./stored-text.ts";
 import { IN_CELL, isIterable } from "./values.ts";

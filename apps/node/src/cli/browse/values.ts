@@ -2,10 +2,10 @@
 import { isUtf8 } from "node:buffer";
 import { StringDecoder } from "node:string_decoder";
 import { visibleJson } from "@holdfast/environment/internal";
-import { type Content, markup } from "@holdfast/http/internal";
-import { TYPES_FIELD } from "@holdfast/records/export-form";
+import { type Content, markup } from "@holdfast/http";
+import { TYPES_FIELD } from "@holdfast/records";
 import { problemOfItem, toTypedJson } from "@holdfast/values";
-import { shortened } from "@holdfast/volume-node/light";
+import { shortened } from "@holdfast/volume-node";
 import { isShownItem } from "../input/shown-item.ts";
 import { inspected } from "../output/inspected.ts";
 import { NUMBER_BYTES_MAX, structuredValueOf } from "../output/structured-text.ts";

@@ -1,6 +1,6 @@
 /* What a page is asked for, and what it shows. */
 import type { Collection, Database } from "@holdfast/database";
-import type { Content, QueueView } from "@holdfast/http/internal";
+import type { Content, QueueView } from "@holdfast/http";
 import type { WorkStatus } from "@holdfast/volume-node";
 
 /** The rows of one page. */

@@ -11,14 +11,8 @@
  */
 import { dirname, resolve } from "node:path";
 import { checkText, type Logger } from "@holdfast/environment/internal";
-import {
-  type AllowedClient,
-  CLIENT_CHECKS,
-  CLIENTS_PER_KEY,
-  parseClientKey,
-} from "@holdfast/remote/internal";
-import { readKeyFile } from "@holdfast/replication-jobs/keys";
-import { type ClientFields, clientsIn, SettingsFile } from "@holdfast/replication-jobs/settings";
+import { type AllowedClient, CLIENT_CHECKS, CLIENTS_PER_KEY, parseClientKey } from "@holdfast/remote";
+import { type ClientFields, clientsIn, readKeyFile, SettingsFile } from "@holdfast/replication-jobs";
 import { UsageError } from "@holdfast/text";
 
 /** One entry of the file. */

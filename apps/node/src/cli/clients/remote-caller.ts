@@ -9,10 +9,10 @@ import {
   RemoteVolume,
   settingsOf,
   type Welcome,
-} from "@holdfast/remote/internal";
-import { readKeyFile } from "@holdfast/replication-jobs/keys";
+} from "@holdfast/remote";
+import { readKeyFile } from "@holdfast/replication-jobs";
 import { UsageError } from "@holdfast/text";
-import { clientPorts, type VolumeCaller } from "@holdfast/volume-node/light";
+import { clientPorts, type VolumeCaller } from "@holdfast/volume-node";
 import type { StoresVolume } from "../reach/stores-volume.ts";
 
 /** Reads and writes through a member of any host. */

@@ -6,7 +6,7 @@ import { stat } from "node:fs/promises";
 import { CancelledError, type Logger, sleep } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
 import type { AllowedClient } from "@holdfast/remote";
-import { readSettingsText } from "@holdfast/replication-jobs/settings";
+import { readSettingsText } from "@holdfast/replication-jobs";
 import type { RunningMember, RunService } from "../commands/running-member.ts";
 import { parseClients, withKey } from "./clients-file.ts";
 

@@ -1,12 +1,15 @@
 /* The part of `holdfast check` that compares indexes with records. It joins the volume only if other processes have it open. */
-import type { CollectionCheck, IndexProblem } from "@holdfast/collection";
-import { checkIndexes, type CollectionStore } from "@holdfast/collection/internal";
+import {
+  checkIndexes,
+  type CollectionCheck,
+  type CollectionStore,
+  type IndexProblem,
+} from "@holdfast/collection";
 import { SILENT_LOGGER } from "@holdfast/environment/internal";
 import { type DatasetInfo, isCollection } from "@holdfast/item-store/internal";
 import { NoRestError } from "@holdfast/member/internal";
-import { describeDatasets } from "@holdfast/remote/internal";
-import { counted, superOf } from "@holdfast/volume-node/light";
-import { Volume } from "@holdfast/volume-node";
+import { describeDatasets } from "@holdfast/remote";
+import { counted, superOf, Volume } from "@holdfast/volume-node";
 import { interruptible } from "../ending.ts";
 import { reindexCommand } from "../output/loss-text.ts";
 import { toJson } from "../output/output.ts";

@@ -1,11 +1,11 @@
 /* The ports of a collection, built on `CommandAccess`, so that they work however the command reaches the volume. */
-import type { CollectionStore, ReadAccess, Reads, BodyRunner } from "@holdfast/collection/internal";
-import { type ByteReads, readsOver, storeOver, subjectOf } from "@holdfast/database/light";
+import type { BodyRunner, CollectionStore, ReadAccess, Reads } from "@holdfast/collection";
+import { type ByteReads, readsOver, storeOver, subjectOf } from "@holdfast/database";
 import type { DatasetInfo, DatasetScanOptions } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { transactThrough } from "@holdfast/remote/internal";
+import { transactThrough } from "@holdfast/remote";
 import { PRESENT_FORMAT } from "@holdfast/values";
-import type { CommandAccess } from "@holdfast/volume-node/light";
+import type { CommandAccess } from "@holdfast/volume-node";
 
 /** A collection as commands reach it. */
 export type CommandStore = CollectionStore & ReadAccess;

@@ -4,13 +4,7 @@
  * One scan reads the migrations and the records. It cannot include the index definitions, because all index entries lie
  * between. So the definitions are read before the scan, and compared after it has begun.
  */
-import {
-  DEFINITIONS,
-  describeIndexes,
-  describeMigrations,
-  MIGRATIONS,
-  RECORDS,
-} from "@holdfast/collection/internal";
+import { DEFINITIONS, describeIndexes, describeMigrations, MIGRATIONS, RECORDS } from "@holdfast/collection";
 import type { ChangedEntry, LostItems } from "@holdfast/item-store/internal";
 import { UsageError } from "@holdfast/text";
 import { outerItem } from "./record-items.ts";

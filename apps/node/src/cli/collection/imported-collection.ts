@@ -17,12 +17,18 @@ import {
   readIndexes,
   recordKeyOf,
   RecordReader,
-} from "@holdfast/collection/internal";
+} from "@holdfast/collection";
 import { hasCode, HoldfastError } from "@holdfast/environment/internal";
-import { type ImportedChange, IndexFit, type SourceRecord, type TypedFields } from "@holdfast/records";
-import { DESCRIPTION_FIELD, type Migrated } from "@holdfast/records/export-form";
+import {
+  DESCRIPTION_FIELD,
+  type ImportedChange,
+  IndexFit,
+  type Migrated,
+  type SourceRecord,
+  type TypedFields,
+} from "@holdfast/records";
 import { UsageError } from "@holdfast/text";
-import { type CommandAccess, counted } from "@holdfast/volume-node/light";
+import { type CommandAccess, counted } from "@holdfast/volume-node";
 import { checkIncluded } from "../input/stored-format.ts";
 import { isUnreadable } from "../reach/present-items.ts";
 import type { FoundCollection } from "../reach/with-items.ts";

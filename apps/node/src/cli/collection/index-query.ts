@@ -1,6 +1,13 @@
 /* `get`, `scan` and `count` with `--index`. */
-import type { CollectionIndex, IndexInfo, IndexRange, IndexValue, KeyedRecord } from "@holdfast/collection";
-import { isValueTypeError, RecordReader } from "@holdfast/collection/internal";
+import {
+  type CollectionIndex,
+  type IndexInfo,
+  type IndexRange,
+  type IndexValue,
+  isValueTypeError,
+  type KeyedRecord,
+  RecordReader,
+} from "@holdfast/collection";
 import { utf8 } from "@holdfast/environment";
 import { messageOf } from "@holdfast/environment/internal";
 import type { Entry } from "@holdfast/item-store";

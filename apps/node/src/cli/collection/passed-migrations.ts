@@ -1,5 +1,5 @@
 /* Tells which migrations a record has passed. An export writes that into each line, and an import compares it. */
-import type { Migrated } from "@holdfast/records/export-form";
+import type { Migrated } from "@holdfast/records";
 
 /** How far a migration has come. `after` is the key of a record. */
 interface Position {

@@ -1,5 +1,5 @@
 /* Presents a collection as a dataset of only its records, so that the commands on items serve both. Each write keeps the indexes. */
-import { applyChanges, MIXING, recordKeyOf, RECORDS, type Writes } from "@holdfast/collection/internal";
+import { applyChanges, MIXING, recordKeyOf, RECORDS, type Writes } from "@holdfast/collection";
 import { MIB, utf8 } from "@holdfast/environment/internal";
 import { type DatasetInfo, type Entry, Expectation } from "@holdfast/item-store/internal";
 import {
@@ -16,10 +16,9 @@ import {
   type SentChange,
   watchItems,
   writeItems,
-} from "@holdfast/remote/internal";
+} from "@holdfast/remote";
 import { STRUCTURED } from "@holdfast/values";
-import type { AccessScan } from "@holdfast/volume-node";
-import { CommandAccess } from "@holdfast/volume-node/light";
+import { type AccessScan, CommandAccess } from "@holdfast/volume-node";
 import type { Choice, Destination } from "../import/destination.ts";
 import { type CommandStore, commandStore } from "./command-store.ts";
 import { innerKey, innerScan, outerItem, outerValue, parseRecord, parseRecordKey } from "./record-items.ts";

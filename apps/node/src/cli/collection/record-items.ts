@@ -1,7 +1,7 @@
 /* Records as the items that commands read and write. A record is JSON if that loses nothing, and otherwise a structured value. */
 import { isUtf8 } from "node:buffer";
 import { isDeepStrictEqual } from "node:util";
-import { type Change, itemKeyOf, RECORDS } from "@holdfast/collection/internal";
+import { type Change, itemKeyOf, RECORDS } from "@holdfast/collection";
 import { utf8 } from "@holdfast/environment";
 import { type Bytes, type ChangedEntry, kindOf } from "@holdfast/item-store/internal";
 import { UsageError } from "@holdfast/text";

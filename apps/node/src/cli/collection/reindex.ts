@@ -1,20 +1,20 @@
 /* `holdfast reindex`: rebuilds, adds or drops the indexes of collections, while other processes may go on writing. */
-import type { CollectionProgress } from "@holdfast/collection";
-import { RecordError } from "@holdfast/collection/errors";
 import {
-  declaredOf,
   addIndexes,
+  type CollectionProgress,
+  declaredOf,
   dropIndexes,
   infosOf,
   readIndexes,
   rebuildIndexes,
+  RecordError,
   RecordReader,
-} from "@holdfast/collection/internal";
+} from "@holdfast/collection";
 import { hasCode, messageOf } from "@holdfast/environment/internal";
 import { type DatasetInfo, isCollection } from "@holdfast/item-store/internal";
-import { describeDatasets } from "@holdfast/remote/internal";
+import { describeDatasets } from "@holdfast/remote";
 import { NotFoundError, UsageError } from "@holdfast/text";
-import { type CommandAccess, counted, writtenDataset } from "@holdfast/volume-node/light";
+import { type CommandAccess, counted, writtenDataset } from "@holdfast/volume-node";
 import { checkIncluded } from "../input/stored-format.ts";
 import { print, printWarning, toJson } from "../output/output.ts";
 import { Progress } from "../output/progress.ts";

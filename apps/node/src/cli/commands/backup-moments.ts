@@ -5,9 +5,9 @@ import {
   listMoments,
   newestRestorableMs,
   verifyMoments,
-} from "@holdfast/backup/internal";
+} from "@holdfast/backup";
 import { pathOperand, suggestedCommand } from "@holdfast/environment/internal";
-import { counted } from "@holdfast/volume-node/light";
+import { counted } from "@holdfast/volume-node";
 import { interruptible } from "../ending.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { byteCounter, type ProgressStyle, transferText, withByteProgress } from "../output/byte-progress.ts";

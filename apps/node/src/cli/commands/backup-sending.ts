@@ -1,12 +1,16 @@
 /* `holdfast backup` with the address of a continuous backup. The command offers itself as a sender; the server may choose another process. */
 import { ContinuousBackup } from "@holdfast/backup";
-import { LocationError } from "@holdfast/database";
-import { openGrowing } from "@holdfast/database/internal";
+import { LocationError, openGrowing } from "@holdfast/database";
 import { hasCode, signalWithin, unlessAborted } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
 import { formatDuration } from "@holdfast/text";
-import { flushBackup, type VolumePort } from "@holdfast/volume-node/internal";
-import { isUnfinishedCopy, LastingVolume, locationOf } from "@holdfast/volume-node/light";
+import {
+  flushBackup,
+  isUnfinishedCopy,
+  LastingVolume,
+  locationOf,
+  type VolumePort,
+} from "@holdfast/volume-node";
 import { readInfo } from "@holdfast/item-store/internal";
 import { withEnding } from "../ending.ts";
 import { byteCounter, type Transfer, transferText, withByteProgress } from "../output/byte-progress.ts";

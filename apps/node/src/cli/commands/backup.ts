@@ -3,7 +3,6 @@ import { devicePath } from "@holdfast/block-device/internal";
 import { invariant, OWNER_MODE } from "@holdfast/environment/internal";
 import type { BackupInfo, BackupOptions, SkippedDamage } from "@holdfast/member";
 import { FileError, timeText, UsageError } from "@holdfast/text";
-import { Volume } from "@holdfast/volume-node";
 import {
   checkBackupTarget,
   counted,
@@ -12,8 +11,9 @@ import {
   LEFT_BEHIND,
   LEFT_BEHIND_NOTE,
   MemberCaller,
+  Volume,
   writeWholeFile,
-} from "@holdfast/volume-node/light";
+} from "@holdfast/volume-node";
 import { withEnding } from "../ending.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { type Transfer, transferText, withByteProgress } from "../output/byte-progress.ts";

@@ -1,5 +1,5 @@
 /* The options of `holdfast dataset`, `promote` and `df`. The implementations are loaded on demand. */
-import { refuseVersion } from "@holdfast/remote/internal";
+import { refuseVersion } from "@holdfast/remote";
 import type { Command } from "commander";
 import { common, type CommonOptions, gather, reachOf } from "../options/common-options.ts";
 import type { DatasetCommand, PropertyFlags } from "./dataset.ts";

@@ -9,7 +9,7 @@ import {
   type PropertyChanges,
   renameDataset,
   setProperties,
-} from "@holdfast/remote/internal";
+} from "@holdfast/remote";
 import { tableLines, timeText, UsageError } from "@holdfast/text";
 import { print } from "../output/output.ts";
 import { type ReachOptions, withAccess, withReadAccess } from "../reach/reach.ts";

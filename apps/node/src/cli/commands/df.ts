@@ -1,8 +1,8 @@
 /* `holdfast df`: shows how the space of a volume is used. */
 import { BLOCK_BYTES } from "@holdfast/environment";
-import { describeDatasets, measureSpace } from "@holdfast/remote/internal";
+import { describeDatasets, measureSpace } from "@holdfast/remote";
 import { formatSize, tableLines } from "@holdfast/text";
-import { fullnessWarnings, superOf } from "@holdfast/volume-node/light";
+import { fullnessWarnings, superOf } from "@holdfast/volume-node";
 import {
   blockCountOf,
   type DatasetSpace,

@@ -1,12 +1,6 @@
 /* `holdfast diff`: prints the keys that were written between two moments. */
 import type { ChangedEntry } from "@holdfast/item-store";
-import {
-  checkItem,
-  nameWithin,
-  parseSecondVersion,
-  parseVersion,
-  readChanges,
-} from "@holdfast/remote/internal";
+import { checkItem, nameWithin, parseSecondVersion, parseVersion, readChanges } from "@holdfast/remote";
 import { type KeyEncoding, LIMIT_MAX, parseKey, parseLimit } from "@holdfast/text";
 import { guidOf } from "../options/find-moments.ts";
 import { toExported, toExportedKey } from "../options/record-format.ts";

@@ -11,17 +11,10 @@ import {
   temporarySnapshotName,
 } from "@holdfast/item-store/internal";
 import { type JournalLoss, PRESENT } from "@holdfast/member/internal";
-import {
-  DESCRIPTION_FIELD,
-  ENCODING_FIELD,
-  ENCODINGS,
-  MIGRATED_FIELD,
-  PLACEHOLDER,
-} from "@holdfast/records/export-form";
-import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
+import { DESCRIPTION_FIELD, ENCODING_FIELD, ENCODINGS, MIGRATED_FIELD, PLACEHOLDER } from "@holdfast/records";
+import { isMemberAddress, needsDisk } from "@holdfast/remote";
 import { boundEncodingOf } from "@holdfast/values";
-import type { AccessScan } from "@holdfast/volume-node";
-import { hasEarlierFormat, modeOfCopy, writeWholeFile } from "@holdfast/volume-node/light";
+import { type AccessScan, hasEarlierFormat, modeOfCopy, writeWholeFile } from "@holdfast/volume-node";
 import type { ExportedPage, Pages } from "../collection/exported-collection.ts";
 import { PassedMigrations } from "../collection/passed-migrations.ts";
 import { ExitCode } from "../exit-codes.ts";

@@ -11,8 +11,7 @@ import {
   type UnconfirmedProcess,
 } from "@holdfast/member/internal";
 import { createNodeTransport, nodeClock, nodeRandom } from "@holdfast/platform-node";
-import { openByPlan } from "@holdfast/volume-node/internal";
-import { hostEvidence, isOneHost, type LocalSuper, watchPorts } from "@holdfast/volume-node/light";
+import { hostEvidence, isOneHost, type LocalSuper, openByPlan, watchPorts } from "@holdfast/volume-node";
 import { joinWith, leave, type ReachOptions } from "../reach/reach.ts";
 import { withDevice } from "../reach/with-device.ts";
 

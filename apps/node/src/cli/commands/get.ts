@@ -1,8 +1,8 @@
 /* `holdfast get`. */
 import type { Entry } from "@holdfast/item-store";
-import { checkItem } from "@holdfast/remote/internal";
+import { checkItem } from "@holdfast/remote";
 import { type KeyEncoding, nameOfKey, NotFoundError } from "@holdfast/text";
-import type { CommandAccess } from "@holdfast/volume-node/light";
+import type { CommandAccess } from "@holdfast/volume-node";
 import { pinnedSource } from "../options/find-moments.ts";
 import { toExported } from "../options/record-format.ts";
 import { itemText, valueOnTerminal } from "../output/item-text.ts";

@@ -1,7 +1,6 @@
 /* `holdfast grow`: enlarges a volume. It always joins as a member, but only after the growth, because a full volume may admit none. */
 import { formatSize, parseSize, UsageError } from "@holdfast/text";
-import { openByPlan } from "@holdfast/volume-node/internal";
-import { growDevice, type GrowTarget } from "@holdfast/volume-node/light";
+import { growDevice, type GrowTarget, openByPlan } from "@holdfast/volume-node";
 import { withByteProgress } from "../output/byte-progress.ts";
 import { interruptible } from "../ending.ts";
 import { print } from "../output/output.ts";

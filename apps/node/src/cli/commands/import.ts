@@ -3,10 +3,11 @@ import { HoldfastError } from "@holdfast/environment";
 import { COLLECTION_PROPERTIES, ValueTooLongError } from "@holdfast/item-store/internal";
 import {
   ColumnTypes,
+  decodeSource,
   descriptionIn,
   encodingIn,
-  type ImportedChange,
   hasTextValue,
+  type ImportedChange,
   isExportedItem,
   isPlaceholder,
   type ItemRule,
@@ -22,9 +23,8 @@ import {
   type TypedFields,
   type TypeOptions,
 } from "@holdfast/records";
-import { decodeSource } from "@holdfast/records/source-text";
 import { tableLines, UsageError } from "@holdfast/text";
-import { type CommandAccess, writtenDataset } from "@holdfast/volume-node/light";
+import { type CommandAccess, writtenDataset } from "@holdfast/volume-node";
 import { sizesFor } from "@holdfast/volume/internal";
 import type { ImportedCollection } from "../collection/imported-collection.ts";
 import {

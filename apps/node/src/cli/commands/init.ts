@@ -1,7 +1,7 @@
 /* `holdfast init`. */
-import { findVolume, isPlainPath } from "@holdfast/database/light";
+import { findVolume, isPlainPath } from "@holdfast/database";
 import { UsageError } from "@holdfast/text";
-import { FIRST_SIZE_BYTES, statOf } from "@holdfast/volume-node/light";
+import { FIRST_SIZE_BYTES, statOf } from "@holdfast/volume-node";
 import { interruptible } from "../ending.ts";
 import { print } from "../output/output.ts";
 

@@ -1,7 +1,7 @@
 /* `holdfast count`, and `del` of a range. The member does one step for each request, so the work ends with the command. */
-import { boundsOf, checkItem, deleteItems, firstRange } from "@holdfast/remote/internal";
+import { boundsOf, checkItem, deleteItems, firstRange } from "@holdfast/remote";
 import { nameOfKey } from "@holdfast/text";
-import { type CommandAccess, writtenDataset } from "@holdfast/volume-node/light";
+import { type CommandAccess, writtenDataset } from "@holdfast/volume-node";
 import { pinnedSource } from "../options/find-moments.ts";
 import type { Bounds } from "../options/item-flags.ts";
 import { print, printWarning, toJson } from "../output/output.ts";

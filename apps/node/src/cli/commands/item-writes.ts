@@ -1,9 +1,9 @@
 /* `holdfast put`, `incr`, and `del` of named keys. */
 import { isUtf8 } from "node:buffer";
 import { HoldfastError } from "@holdfast/environment";
-import { checkItem, compareAndSet, deleteKeys, increment, type SentChange } from "@holdfast/remote/internal";
+import { checkItem, compareAndSet, deleteKeys, increment, type SentChange } from "@holdfast/remote";
 import { nameOfKey } from "@holdfast/text";
-import { type CommandAccess, writtenDataset } from "@holdfast/volume-node/light";
+import { type CommandAccess, writtenDataset } from "@holdfast/volume-node";
 import { ConditionError, ExitCode, exitCodeFor } from "../exit-codes.ts";
 import { type GivenPut, preparePut } from "../input/put-value.ts";
 import { conditionCheckOf, itemCheckOf, type ValueForm, valueInForm } from "../input/readable-items.ts";

@@ -1,6 +1,6 @@
 /* The options of `holdfast lock`. */
 import { parseCount, requirePosix, UsageError } from "@holdfast/text";
-import { DEFAULT_LISTEN_ADDRESS } from "@holdfast/volume-node/locations";
+import { DEFAULT_LISTEN_ADDRESS } from "@holdfast/volume-node";
 import { type Command, Option } from "commander";
 import { ExitCode } from "../exit-codes.ts";
 import { parseWait, SERVER_WAIT_MS, URL_TEXT } from "../options/common-options.ts";

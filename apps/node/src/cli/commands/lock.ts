@@ -4,7 +4,7 @@
 import { hexId } from "@holdfast/environment/internal";
 import { checkLockName, type Lock } from "@holdfast/lock-client/internal";
 import { LockTimeoutError, type NamedLockMode } from "@holdfast/lock-protocol";
-import { isMemberAddress } from "@holdfast/remote/internal";
+import { isMemberAddress } from "@holdfast/remote";
 import type { Volume } from "@holdfast/volume-node";
 import { CommandStartError, runGuarded } from "../command-tree/guarded-command.ts";
 import { withEnding } from "../ending.ts";

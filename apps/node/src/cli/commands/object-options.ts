@@ -1,5 +1,5 @@
 /* The options of `holdfast object`, `cache`, `fill`, `serve` and `mount`. The implementations are loaded on demand. */
-import { DEFAULT_LISTEN_ADDRESS } from "@holdfast/volume-node/locations";
+import { DEFAULT_LISTEN_ADDRESS } from "@holdfast/volume-node";
 import { type Command, Option } from "commander";
 import {
   logLevelOption,

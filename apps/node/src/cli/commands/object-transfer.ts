@@ -1,12 +1,6 @@
 /* `holdfast object put` and `get`. */
 import { isatty } from "node:tty";
-import {
-  type ByteRange,
-  parseRangeSpec,
-  type RangeSpec,
-  rangeWithin,
-  reusedMemory,
-} from "@holdfast/http/internal";
+import { type ByteRange, parseRangeSpec, type RangeSpec, rangeWithin, reusedMemory } from "@holdfast/http";
 import { checkObjectName, type ObjectInfo, type ObjectProgress } from "@holdfast/object-store/internal";
 import { UsageError } from "@holdfast/text";
 import { type Transfer, transferText, withByteProgress } from "../output/byte-progress.ts";

@@ -1,7 +1,7 @@
 /* `holdfast promote`. */
 import { type DatasetState, pathOperand, suggestedCommand } from "@holdfast/environment/internal";
 import type { DatasetInfo } from "@holdfast/item-store";
-import { type Caller, describeDatasets, listSnapshots, promote } from "@holdfast/remote/internal";
+import { type Caller, describeDatasets, listSnapshots, promote } from "@holdfast/remote";
 import { findFlaw, ReplicationError } from "@holdfast/replication/internal";
 import { forEachOf } from "../options/find-moments.ts";
 import { print, printWarning } from "../output/output.ts";

@@ -15,13 +15,7 @@ import {
   type StoredPage,
   summaryOf,
 } from "@holdfast/job-queue/internal";
-import {
-  cancelJobs,
-  changeQueue,
-  pauseQueue,
-  QUEUE_IDS_MAX,
-  unscheduleQueue,
-} from "@holdfast/remote/internal";
+import { cancelJobs, changeQueue, pauseQueue, QUEUE_IDS_MAX, unscheduleQueue } from "@holdfast/remote";
 import { NotFoundError, tableOr, UsageError } from "@holdfast/text";
 import {
   abandonedJobs,
@@ -30,7 +24,7 @@ import {
   limitTexts,
   readQueues,
   textOf,
-} from "@holdfast/volume-node/light";
+} from "@holdfast/volume-node";
 import {
   jobDocument,
   jobLines,

@@ -3,11 +3,17 @@ import type { Finding } from "@holdfast/check";
 import { hexId, pathOperand, suggestedCommand } from "@holdfast/environment/internal";
 import { isCollection } from "@holdfast/item-store/internal";
 import type { JournalLoss } from "@holdfast/member/internal";
-import { isMemberAddress, needsDisk } from "@holdfast/remote/internal";
+import { isMemberAddress, needsDisk } from "@holdfast/remote";
 import type { DatasetLoss } from "@holdfast/volume";
-import type { RepairReport, Volume } from "@holdfast/volume-node";
-import { findUnseenUser, InUseError, repairVolume } from "@holdfast/volume-node/internal";
-import { counted, hasEarlierFormat } from "@holdfast/volume-node/light";
+import {
+  counted,
+  findUnseenUser,
+  hasEarlierFormat,
+  InUseError,
+  type RepairReport,
+  repairVolume,
+  type Volume,
+} from "@holdfast/volume-node";
 import { ExitCode } from "../exit-codes.ts";
 import { withByteProgress } from "../output/byte-progress.ts";
 import {

@@ -12,10 +12,20 @@ import {
 import { type BackupInfo, NoRestError } from "@holdfast/member";
 import { FileError, UsageError } from "@holdfast/text";
 import { ENCODING_PROPERTY, VALUES_PROPERTY } from "@holdfast/values";
-import { openVolume, type RestoreVolumeOptions, verifyBackup, type Volume } from "@holdfast/volume-node";
-import { findUnseenUser, restoreVolumeBy } from "@holdfast/volume-node/internal";
-import { LEFT_BEHIND, LEFT_BEHIND_NOTE, locationOf, superOf } from "@holdfast/volume-node/light";
-import { DEFAULT_LISTEN_ADDRESS, factsOfPath } from "@holdfast/volume-node/locations";
+import {
+  DEFAULT_LISTEN_ADDRESS,
+  factsOfPath,
+  findUnseenUser,
+  LEFT_BEHIND,
+  LEFT_BEHIND_NOTE,
+  locationOf,
+  openVolume,
+  restoreVolumeBy,
+  type RestoreVolumeOptions,
+  superOf,
+  verifyBackup,
+  type Volume,
+} from "@holdfast/volume-node";
 import { FOLDER_LABEL, FORMAT_VERSION, VolumeError } from "@holdfast/volume/internal";
 import { type ProgressStyle, type Transfer, withByteProgress } from "../output/byte-progress.ts";
 import { interruptible, withEnding } from "../ending.ts";

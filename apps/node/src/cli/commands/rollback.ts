@@ -10,9 +10,9 @@ import {
   parseVersion,
   rollBack,
   type WrittenVersion,
-} from "@holdfast/remote/internal";
+} from "@holdfast/remote";
 import { UsageError } from "@holdfast/text";
-import { MemberCaller } from "@holdfast/volume-node/light";
+import { MemberCaller } from "@holdfast/volume-node";
 import { withEnding } from "../ending.ts";
 import { type Transfer, transferText, withByteProgress } from "../output/byte-progress.ts";
 import { print } from "../output/output.ts";

@@ -1,7 +1,7 @@
 /* `holdfast run --http`. It listens before the process is a member, so that probes get an answer while it waits for a server. */
 import { randomBytes } from "node:crypto";
 import type { Logger } from "@holdfast/environment";
-import { checkHostName, checkToken, listenHttp, parseHttpAddress, StatusSite } from "@holdfast/http/internal";
+import { checkHostName, checkToken, listenHttp, parseHttpAddress, StatusSite } from "@holdfast/http";
 import type { Volume } from "@holdfast/volume-node";
 import type { HttpCommand, RunningMember, RunService } from "./running-member.ts";
 

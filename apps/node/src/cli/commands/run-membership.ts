@@ -1,10 +1,9 @@
 /* The membership of `holdfast run`. It survives a failure of the device. An eviction ends it. */
-import { openGrowing } from "@holdfast/database/internal";
+import { openGrowing } from "@holdfast/database";
 import type { Logger } from "@holdfast/environment";
 import { nodeClock } from "@holdfast/platform-node";
-import { DirectCaller, type Hosting } from "@holdfast/remote/internal";
-import { type OpenVolumeOptions, Volume } from "@holdfast/volume-node";
-import { CommandAccess, LastingVolume } from "@holdfast/volume-node/light";
+import { DirectCaller, type Hosting } from "@holdfast/remote";
+import { CommandAccess, LastingVolume, type OpenVolumeOptions, Volume } from "@holdfast/volume-node";
 
 /** A caller gets `ReopeningError` after this time, well before a command gives up by itself. */
 const PATIENCE_MS = 5000;

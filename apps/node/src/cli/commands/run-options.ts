@@ -1,8 +1,8 @@
 /* The options of `holdfast run`. */
 import type { FenceScope } from "@holdfast/environment";
-import { checkClientAddress } from "@holdfast/remote/internal";
+import { checkClientAddress } from "@holdfast/remote";
 import { parseCacheSize, UsageError } from "@holdfast/text";
-import { DEFAULT_LISTEN_ADDRESS } from "@holdfast/volume-node/locations";
+import { DEFAULT_LISTEN_ADDRESS } from "@holdfast/volume-node";
 import type { Command } from "commander";
 import {
   COPY_TEXT,

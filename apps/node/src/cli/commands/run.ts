@@ -2,7 +2,7 @@
  * `holdfast run`: runs a member until a signal stops it.
  */
 import { CancelledError, hexId } from "@holdfast/environment/internal";
-import { localProof, newSocketAddresses, startAdminServers, superOf } from "@holdfast/volume-node/light";
+import { localProof, newSocketAddresses, startAdminServers, superOf } from "@holdfast/volume-node";
 import type { Logger } from "pino";
 import { onEnding } from "../ending.ts";
 import { ExitCode } from "../exit-codes.ts";

@@ -1,6 +1,6 @@
 /* Types that `holdfast run` and its services share. */
 import type { FenceScope } from "@holdfast/environment";
-import type { LocalSuper } from "@holdfast/volume-node/light";
+import type { LocalSuper } from "@holdfast/volume-node";
 import type { Logger } from "pino";
 import type { RunMembership } from "./run-membership.ts";
 

@@ -1,7 +1,12 @@
 /* `holdfast serve`: objects over HTTP. */
 import { once } from "node:events";
-import { createObjectHandler } from "@holdfast/http";
-import { checkHostName, checkPublicUrl, listenHttp, parseHttpAddress } from "@holdfast/http/internal";
+import {
+  checkHostName,
+  checkPublicUrl,
+  createObjectHandler,
+  listenHttp,
+  parseHttpAddress,
+} from "@holdfast/http";
 import { parseCount, UsageError } from "@holdfast/text";
 import { runService, type ServiceCommand } from "../reach/lasting-service.ts";
 

@@ -1,8 +1,7 @@
 /* `holdfast shrink`. */
-import { Growth } from "@holdfast/database/internal";
+import { Growth } from "@holdfast/database";
 import { formatSize } from "@holdfast/text";
-import { shrinkFolder } from "@holdfast/volume-node/internal";
-import { locationOf } from "@holdfast/volume-node/light";
+import { locationOf, shrinkFolder } from "@holdfast/volume-node";
 import { interruptible } from "../ending.ts";
 import { print } from "../output/output.ts";
 import { joinWith, type ReachOptions, superForCommand } from "../reach/reach.ts";

@@ -11,7 +11,7 @@ import {
   type Sign,
   takeSnapshots,
   versionText,
-} from "@holdfast/remote/internal";
+} from "@holdfast/remote";
 import { NotFoundError, tableOr, timeText, UsageError } from "@holdfast/text";
 import { findBookmarks, findSnapshots, forEachOf, parseSelection } from "../options/find-moments.ts";
 import { print } from "../output/output.ts";

@@ -1,5 +1,5 @@
 /* `holdfast ttl`. */
-import { checkItem, getLifetime, lifetimeOf, refuseVersion } from "@holdfast/remote/internal";
+import { checkItem, getLifetime, lifetimeOf, refuseVersion } from "@holdfast/remote";
 import { nameOfKey, NotFoundError } from "@holdfast/text";
 import { toExportedKey } from "../options/record-format.ts";
 import { print } from "../output/output.ts";

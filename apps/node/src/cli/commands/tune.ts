@@ -5,7 +5,7 @@
  * this command may elect itself with one vote, change the number, and leave.
  */
 import { blockOffset } from "@holdfast/environment";
-import { superOf, watchPorts } from "@holdfast/volume-node/light";
+import { superOf, watchPorts } from "@holdfast/volume-node";
 import { layoutFor, livingVoters, quorumRegionOf, type SuperBlock } from "@holdfast/volume/internal";
 import { print } from "../output/output.ts";
 import { type ReachOptions, withAccess } from "../reach/reach.ts";

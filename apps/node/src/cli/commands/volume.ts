@@ -3,7 +3,7 @@
  */
 import { devicePath, warnOfMount } from "@holdfast/block-device/internal";
 import { hexId } from "@holdfast/environment/internal";
-import { describeDatasets, measureSpace } from "@holdfast/remote/internal";
+import { describeDatasets, measureSpace } from "@holdfast/remote";
 import { formatBlocks, formatSize } from "@holdfast/text";
 import {
   copyOnWriteOf,
@@ -19,7 +19,7 @@ import {
   noticeLog,
   readContents,
   textOf,
-} from "@holdfast/volume-node/light";
+} from "@holdfast/volume-node";
 import { longWaitText, type MemberStatus, type StatusReply } from "@holdfast/volume/internal";
 import { sourceOfAccess } from "../reach/queue-source.ts";
 import { interruptible } from "../ending.ts";

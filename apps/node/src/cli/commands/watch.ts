@@ -2,9 +2,9 @@
 import { defer, HoldfastError, sleep } from "@holdfast/environment/internal";
 import { type ChangedEntry, parsePosition } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { watchItems, watchThrough } from "@holdfast/remote/internal";
+import { watchItems, watchThrough } from "@holdfast/remote";
 import { parseLimit, UsageError } from "@holdfast/text";
-import type { CommandAccess } from "@holdfast/volume-node/light";
+import type { CommandAccess } from "@holdfast/volume-node";
 import { standardError, formatOutput, toJson, writeOut } from "../output/output.ts";
 import { type ValueReader, valueReaderOf } from "../output/structured-text.ts";
 import type { ReachOptions } from "../reach/reach.ts";

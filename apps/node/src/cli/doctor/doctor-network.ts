@@ -11,7 +11,7 @@ import {
   type NodeTransport,
   tryHandshake,
 } from "@holdfast/platform-node/internal";
-import { type OpenedVolume, resolveListenAddress } from "@holdfast/volume-node/internal";
+import { type OpenedVolume, resolveListenAddress } from "@holdfast/volume-node";
 import { Dial, type Place } from "./card.ts";
 import { problem, type Verdict } from "./finding.ts";
 import type { Peer } from "./peer.ts";

@@ -17,7 +17,7 @@ import {
 } from "@holdfast/environment/internal";
 import { nodeClock, nodeProcesses, nodeRandom } from "@holdfast/platform-node";
 import { readSuper, type SuperBlock, VOLUME_FORMAT_HASH, VolumeError } from "@holdfast/volume/internal";
-import { checkListenAddress } from "@holdfast/volume-node/internal";
+import { checkListenAddress } from "@holdfast/volume-node";
 import { DoctorNetwork } from "./doctor-network.ts";
 import { fenceVerdicts } from "./fence-verdicts.ts";
 import { about, type Finding } from "./finding.ts";

@@ -2,7 +2,7 @@
 import type { OpenedBlockDevice } from "@holdfast/block-device";
 import { SILENT_LOGGER } from "@holdfast/environment";
 import { examineFence } from "@holdfast/fences";
-import { fenceTextOf } from "@holdfast/volume-node/internal";
+import { fenceTextOf } from "@holdfast/volume-node";
 import { ok, problem, type Verdict } from "./finding.ts";
 
 /** The verdicts of the fence's own examination, or on the lack of a fence. */

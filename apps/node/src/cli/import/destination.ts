@@ -1,8 +1,8 @@
 /* Where an import writes. It reads the values under its keys in the transaction that writes them, so it never replaces one unseen. */
 import type { TransactionPart } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { transactThrough } from "@holdfast/remote/internal";
-import { type CommandAccess, writtenDataset } from "@holdfast/volume-node/light";
+import { transactThrough } from "@holdfast/remote";
+import { type CommandAccess, writtenDataset } from "@holdfast/volume-node";
 import { valuesAtOnce, valuesOfMember } from "../reach/values-at-once.ts";
 
 /** An item that an import writes. */

@@ -1,6 +1,6 @@
 /* Carries the state of `allocateIds` from an export to an import, so that new ids do not overwrite imported items. */
-import { allocateIds, describeDatasets } from "@holdfast/remote/internal";
-import { type CommandAccess, writtenDataset } from "@holdfast/volume-node/light";
+import { allocateIds, describeDatasets } from "@holdfast/remote";
+import { type CommandAccess, writtenDataset } from "@holdfast/volume-node";
 
 /** The most that one call allocates. */
 const STEP_IDS = BigInt(Number.MAX_SAFE_INTEGER);

@@ -3,7 +3,7 @@ import { closeSync, existsSync, openSync, writeFileSync } from "node:fs";
 import { basename } from "node:path";
 import type { SourceRecord } from "@holdfast/records";
 import { FileError } from "@holdfast/text";
-import { modeOfCopy } from "@holdfast/volume-node/light";
+import { modeOfCopy } from "@holdfast/volume-node";
 
 /** A free name in the working directory, after the source. */
 export function skippedPathFor(source: string): string {

@@ -1,11 +1,11 @@
 /* Carries the recorded encoding from an export to the dataset that an import fills, so that its text `1.10` is not read as a number there. */
 import { pathOperand, suggestedCommand, withoutSecrets } from "@holdfast/environment/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
-import { ENCODINGS } from "@holdfast/records/export-form";
-import { setProperties } from "@holdfast/remote/internal";
+import { ENCODINGS } from "@holdfast/records";
+import { setProperties } from "@holdfast/remote";
 import { UsageError } from "@holdfast/text";
 import { boundEncodingOf, recordedEncodingOf, VALUES_PROPERTY } from "@holdfast/values";
-import { type CommandAccess } from "@holdfast/volume-node/light";
+import type { CommandAccess } from "@holdfast/volume-node";
 import type { Properties, ValueForm } from "../input/readable-items.ts";
 import { infoOf } from "../output/structured-text.ts";
 import { firstItems } from "../reach/present-items.ts";

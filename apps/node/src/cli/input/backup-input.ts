@@ -1,8 +1,8 @@
 /* The backup that a restore reads: a file, or one moment of a continuous backup. */
-import type { MomentChoice } from "@holdfast/backup/internal";
+import type { MomentChoice } from "@holdfast/backup";
 import { MIB } from "@holdfast/environment/internal";
 import type { ObjectProgress } from "@holdfast/object-store";
-import type { MomentOutline } from "@holdfast/volume-node/internal";
+import type { MomentOutline } from "@holdfast/volume-node";
 import { byteCounter, type ProgressStyle } from "../output/byte-progress.ts";
 import { openFileInput } from "./file-input.ts";
 

@@ -7,7 +7,7 @@ import { createGunzip } from "node:zlib";
 import { defer, HoldfastError } from "@holdfast/environment/internal";
 import type { ObjectProgress } from "@holdfast/object-store";
 import { FileError } from "@holdfast/text";
-import { factsOfDescriptor } from "@holdfast/volume-node/locations";
+import { factsOfDescriptor } from "@holdfast/volume-node";
 import { openInput } from "./object-input.ts";
 
 /** A source of bytes. */

@@ -9,7 +9,7 @@ import { addAbortSignal } from "node:stream";
 import { isatty, ReadStream } from "node:tty";
 import { promisify } from "node:util";
 import { FileError } from "@holdfast/text";
-import { factsOfDescriptor } from "@holdfast/volume-node/locations";
+import { factsOfDescriptor } from "@holdfast/volume-node";
 
 /** An open input. */
 export interface ObjectInput {

@@ -1,9 +1,9 @@
 /* Makes the bytes that `put` stores. It refuses a value that programs would get changed, and an edit that has lost the types of its item. */
 import { HoldfastError } from "@holdfast/environment";
-import { TYPES_FIELD } from "@holdfast/records/export-form";
+import { lossIn, lossText, TYPES_FIELD } from "@holdfast/records";
 import { UsageError } from "@holdfast/text";
 import { problemOfItem, recordedEncodingOf, shownEncodingOf } from "@holdfast/values";
-import { type CommandAccess, shortened } from "@holdfast/volume-node/light";
+import { type CommandAccess, shortened } from "@holdfast/volume-node";
 import { toExportedKey } from "../options/record-format.ts";
 import { readerOfEncoding, structuredValueOf } from "../output/structured-text.ts";
 import { itemCheckFor, propertiesIn, type ValueForm, valueInForm } from "./readable-items.ts";
@@ -61,7 +61,7 @@ export async function preparePut(
     mayHaveTypes && encoding === undefined && isFolder && /^\s*[[{]/.test(plain.toString("latin1"));
   // An item that has its value in place, and not as text, was rounded when it was parsed.
   if (isJson || isDocument || namesTypes)
-    await checkLoss(item === undefined || typeof item.value === "string" ? plain : given.value, {
+    checkLoss(item === undefined || typeof item.value === "string" ? plain : given.value, {
       takesRaw: !hasRecords && !namesTypes,
     });
   if (mayHaveTypes && (isJson || encoding === undefined) && !hasTypes && !given.dropsTypes)
@@ -95,9 +95,8 @@ function itemOf({ key, value, isItem }: GivenPut): ShownItem | undefined {
   );
 }
 
-async function checkLoss(value: Buffer, { takesRaw }: { readonly takesRaw: boolean }): Promise<void> {
+function checkLoss(value: Buffer, { takesRaw }: { readonly takesRaw: boolean }): void {
   if (problemOfItem("json", { key: new Uint8Array(), value }) !== undefined) return;
-  const { lossIn, lossText } = await import("@holdfast/records");
   const loss = lossIn(value.toString());
   if (loss === undefined) return;
   const remedy = loss.number === undefined ? "keep only one" : "put it in quotes to keep it as text";

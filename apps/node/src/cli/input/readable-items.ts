@@ -1,10 +1,10 @@
 /* Keeps a command from writing an item that the programs of its dataset cannot read: one such item would make each of their scans fail. */
 import { utf8 } from "@holdfast/environment";
 import { Expectation, isCollection } from "@holdfast/item-store/internal";
-import { describeDatasets } from "@holdfast/remote/internal";
+import { describeDatasets } from "@holdfast/remote";
 import { UsageError } from "@holdfast/text";
 import { problemOfItem, recordedEncodingOf, STRUCTURED } from "@holdfast/values";
-import { type CommandAccess } from "@holdfast/volume-node/light";
+import type { CommandAccess } from "@holdfast/volume-node";
 import { infoOf, readerFor, structuredValueOf } from "../output/structured-text.ts";
 
 /** "checked": as given, if programs can read it. "string": as a string of JSON. "raw": as given, in any case. */

@@ -1,6 +1,6 @@
 /* Reads an item back from the JSON in which `get --json` and the page of `browse` show it. */
 import { isUtf8 } from "node:buffer";
-import { TYPES_FIELD } from "@holdfast/records/export-form";
+import { TYPES_FIELD } from "@holdfast/records";
 import { isEncoded, UsageError } from "@holdfast/text";
 import { fromTypedJson, STRUCTURED } from "@holdfast/values";
 

@@ -1,9 +1,9 @@
 /* Keeps commands from storing a value or an index that a running process of an earlier release cannot read. */
 import { olderProcessesIn } from "@holdfast/member/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
-import { readFormat } from "@holdfast/remote/internal";
+import { readFormat } from "@holdfast/remote";
 import { checkFormat, copyOf, type FormatState, lostByJson, problemOfItem } from "@holdfast/values";
-import type { CommandAccess } from "@holdfast/volume-node/light";
+import type { CommandAccess } from "@holdfast/volume-node";
 
 /** Checks values against the format of a volume. @throws `UpgradePendingError` */
 export type FormatCheck = (value: unknown, where?: string) => void;

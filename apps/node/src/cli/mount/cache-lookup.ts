@@ -6,7 +6,7 @@
  */
 import { hasCode, signalWithin } from "@holdfast/environment/internal";
 import type { FetchOptions, ObjectInfo, ObjectStore } from "@holdfast/object-store";
-import { hasExtension, hasFolder } from "@holdfast/volume-node/light";
+import { hasExtension, hasFolder } from "@holdfast/volume-node";
 
 /** Longest time that the lookup of a known object waits for an origin that is down. */
 const FOLDER_CHECK_MS = 2000;

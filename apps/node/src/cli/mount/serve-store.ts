@@ -3,7 +3,7 @@
  */
 import type { Logger, Origin } from "@holdfast/environment";
 import { type CallOptions, type FileSystem, serveMount } from "@holdfast/fuse";
-import type { LastingObjects } from "@holdfast/volume-node/internal";
+import type { LastingObjects } from "@holdfast/volume-node";
 import { joinAsService, type ServiceMembership } from "../reach/join-as-service.ts";
 import { StoreFileSystem } from "./store-file-system.ts";
 

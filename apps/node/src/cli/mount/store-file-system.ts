@@ -8,7 +8,7 @@ import {
   type ObjectInfo,
   type ObjectStore,
 } from "@holdfast/object-store/internal";
-import { hasFolder, listFiles, type NamedPath, parsePath } from "@holdfast/volume-node/light";
+import { hasFolder, listFiles, type NamedPath, parsePath } from "@holdfast/volume-node";
 import { lookUpInCache } from "./cache-lookup.ts";
 import { isGone, throwAsErrno } from "./store-errors.ts";
 

@@ -1,6 +1,5 @@
 import { existsSync } from "node:fs";
-import { endsAsFolder } from "@holdfast/volume-node/light";
-import { factsOfPath } from "@holdfast/volume-node/locations";
+import { endsAsFolder, factsOfPath } from "@holdfast/volume-node";
 
 /** True for a URL, an existing folder, and a path that ends with a slash. Any other word names a backup file. */
 export function isBackupAddress(word: string): boolean {

@@ -1,6 +1,6 @@
 /* The arguments and options that the commands on an open volume share. */
 import { KEY_ENCODINGS, parseCount } from "@holdfast/text";
-import { DEFAULT_LISTEN_ADDRESS } from "@holdfast/volume-node/locations";
+import { DEFAULT_LISTEN_ADDRESS } from "@holdfast/volume-node";
 import { type Command, Option } from "commander";
 import type { ReachOptions } from "../reach/reach.ts";
 

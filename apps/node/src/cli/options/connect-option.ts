@@ -1,5 +1,5 @@
 /* `--connect ADDRESS` replaces the volume argument. It may come before or after the command's name. */
-import { isMemberAddress } from "@holdfast/remote/internal";
+import { isMemberAddress } from "@holdfast/remote";
 import { UsageError } from "@holdfast/text";
 import type { Command } from "commander";
 

@@ -10,8 +10,8 @@ import {
   type Sign,
   versionText,
   type WrittenVersion,
-} from "@holdfast/remote/internal";
-import type { CommandAccess } from "@holdfast/volume-node/light";
+} from "@holdfast/remote";
+import type { CommandAccess } from "@holdfast/volume-node";
 import { ExitCode, exitCodeFor } from "../exit-codes.ts";
 
 /** Without a dataset, all datasets; without a name, all their moments. */

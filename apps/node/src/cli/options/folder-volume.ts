@@ -1,10 +1,9 @@
 /* Finds the volume of a folder. This needs the drivers, so folder-argument.ts loads it late. */
 import { existsSync } from "node:fs";
 import { devicePath } from "@holdfast/block-device/internal";
-import { isOfFolder } from "@holdfast/volume-node/light";
-import { factsOfPath } from "@holdfast/volume-node/locations";
+import { factsOfPath, isOfFolder } from "@holdfast/volume-node";
 
-export { VOLUME_NAME, volumeInFolder } from "@holdfast/volume-node/light";
+export { VOLUME_NAME, volumeInFolder } from "@holdfast/volume-node";
 
 /** True if the URL names the volume of a folder, which grows as needed. */
 export async function isGrowingFile(url: string): Promise<boolean> {

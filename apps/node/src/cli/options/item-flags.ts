@@ -1,7 +1,7 @@
 /* The arguments and options that the commands on items share. */
 import { visible } from "@holdfast/environment/internal";
 import { type GivenRange, mistakeInRange } from "@holdfast/item-store/internal";
-import { sourceOf } from "@holdfast/remote/internal";
+import { sourceOf } from "@holdfast/remote";
 import { type KeyEncoding, parseKey, UsageError } from "@holdfast/text";
 import { type Command, Option } from "commander";
 import type { ItemsTarget } from "../commands/items.ts";

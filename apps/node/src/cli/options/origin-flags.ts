@@ -35,7 +35,7 @@ export async function withOrigin<T>(
 
 async function linesOf(word: string): Promise<readonly string[]> {
   if (!word.startsWith("@")) return [word];
-  const { readSettingsText } = await import("@holdfast/replication-jobs/settings");
+  const { readSettingsText } = await import("@holdfast/replication-jobs");
   return (await readSettingsText(word.slice(1))).split("\n").filter((line) => line.trim() !== "");
 }
 

@@ -5,7 +5,7 @@
 import { isUtf8 } from "node:buffer";
 import { MIB } from "@holdfast/environment/internal";
 import type { Entry } from "@holdfast/item-store";
-import { TYPES_FIELD } from "@holdfast/records/export-form";
+import { TYPES_FIELD } from "@holdfast/records";
 import type { TypedValue, ValueReader } from "../output/structured-text.ts";
 
 /** One line of an export, or an item for `--json`. */

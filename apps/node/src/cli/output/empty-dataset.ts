@@ -1,6 +1,6 @@
 /* A program that keeps everything in other datasets would seem to have stored nothing. */
 import { QUEUES_DATASET } from "@holdfast/job-queue/internal";
-import type { CommandAccess } from "@holdfast/volume-node/light";
+import type { CommandAccess } from "@holdfast/volume-node";
 import { firstItems } from "../reach/present-items.ts";
 import { printWarning } from "./output.ts";
 

@@ -1,7 +1,16 @@
 /* The first lines of a status. Scripts find the later lines by their first words, so these lines begin with different words. */
 import { formatDuration, formatSize, timeText } from "@holdfast/text";
-import type { DatabaseStatus, Overview, ProcessDurability, ProcessStatus } from "@holdfast/volume-node";
-import { backupStateText, durabilityText, isProblem, sizeText, workText } from "@holdfast/volume-node/light";
+import {
+  backupStateText,
+  type DatabaseStatus,
+  durabilityText,
+  isProblem,
+  type Overview,
+  type ProcessDurability,
+  type ProcessStatus,
+  sizeText,
+  workText,
+} from "@holdfast/volume-node";
 import { queuesLines } from "./queue-text.ts";
 
 /** The parts of a {@link DatabaseStatus} that the lines show. */

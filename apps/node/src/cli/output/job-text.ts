@@ -2,7 +2,7 @@
 import { decodedJob, type Schedule, scheduleInfoOf, type StoredJob } from "@holdfast/job-queue/internal";
 import { tableOr, timeText } from "@holdfast/text";
 import { notesOfMarkedJson } from "@holdfast/values";
-import { shortened, timingText, typesText } from "@holdfast/volume-node/light";
+import { shortened, timingText, typesText } from "@holdfast/volume-node";
 
 /** The characters of a value or of an error in a row of a table. */
 const SHOWN_LENGTH_MAX = 60;

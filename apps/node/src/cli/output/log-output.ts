@@ -12,7 +12,7 @@
 import { constants, openSync, write, writeSync } from "node:fs";
 import { hasCode, utf8 } from "@holdfast/environment/internal";
 import { currentHost } from "@holdfast/host";
-import { factsOfDescriptor } from "@holdfast/volume-node/locations";
+import { factsOfDescriptor } from "@holdfast/volume-node";
 
 /** Limit on queued lines, in bytes. Further lines are dropped. */
 const WAITING_BYTES_MAX: number = 1024 * 1024;

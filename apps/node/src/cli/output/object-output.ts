@@ -11,8 +11,7 @@ import { devicePath } from "@holdfast/block-device/internal";
 import { OWNER_MODE, unlessAborted, utf8 } from "@holdfast/environment/internal";
 import { open, rename, rm, syncFileData } from "@holdfast/host/internal";
 import { FileError } from "@holdfast/text";
-import { endsAsFolder, isTheVolume, modeOfCopy } from "@holdfast/volume-node/light";
-import { factsOfPath } from "@holdfast/volume-node/locations";
+import { endsAsFolder, factsOfPath, isTheVolume, modeOfCopy } from "@holdfast/volume-node";
 import { writeOut, writeTo } from "./output.ts";
 
 /** Writes all chunks, or stops when the reader of a pipe closes it. A chunk may be reused once the next one is requested. */

@@ -15,7 +15,7 @@ import {
 } from "@holdfast/environment/internal";
 import { currentHost } from "@holdfast/host";
 import { warningText } from "@holdfast/text";
-import { factsOfDescriptor } from "@holdfast/volume-node/locations";
+import { factsOfDescriptor } from "@holdfast/volume-node";
 import { concealed } from "../call-secrets.ts";
 
 /** Writes a document: one line of JSON with `--json`, else the lines of text. */

@@ -1,7 +1,6 @@
 /* An overview for a terminal. The lists that may be long come last. */
 import { CALL_KINDS } from "@holdfast/item-store";
 import { formatDuration, formatSize, tableLines } from "@holdfast/text";
-import type { Overview } from "@holdfast/volume-node";
 import {
   ageText,
   CALL_TITLES,
@@ -9,7 +8,8 @@ import {
   formatLatency,
   formatRate,
   type LockParty,
-} from "@holdfast/volume-node/light";
+  type Overview,
+} from "@holdfast/volume-node";
 import { QUEUE_HEAD, queueRow } from "./queue-text.ts";
 
 type Row = readonly string[];

@@ -1,7 +1,6 @@
 /* Queues as lines of text. */
 import { formatDuration } from "@holdfast/text";
-import type { QueueStatus } from "@holdfast/volume-node";
-import { limitTexts } from "@holdfast/volume-node/light";
+import { limitTexts, type QueueStatus } from "@holdfast/volume-node";
 
 /** The head of a table of queues. */
 export const QUEUE_HEAD: readonly string[] = [

@@ -1,6 +1,6 @@
 /* Values of the encoding "structured" that are not stored as JSON: finds them, and shows them to people and to scripts. */
 import { type DatasetInfo, isCollection } from "@holdfast/item-store/internal";
-import { describeDatasets } from "@holdfast/remote/internal";
+import { describeDatasets } from "@holdfast/remote";
 import {
   copyOf,
   MARK,
@@ -10,7 +10,7 @@ import {
   toTypedJson,
   type TypeNote,
 } from "@holdfast/values";
-import { type CommandAccess } from "@holdfast/volume-node/light";
+import type { CommandAccess } from "@holdfast/volume-node";
 import { inspected } from "./inspected.ts";
 
 /** A decoded value, and its form in JSON. */

@@ -1,6 +1,6 @@
 /* A command's own membership in the folder of a database: the volume grows and takes long values, as it does under `open`. */
 import { devicePath } from "@holdfast/block-device/internal";
-import { Growth, obeyCap, withRoom } from "@holdfast/database/internal";
+import { Growth, obeyCap, withRoom } from "@holdfast/database";
 import {
   type Call,
   type CallOptions,
@@ -9,10 +9,8 @@ import {
   increment,
   type Write,
   writeItems,
-} from "@holdfast/remote/internal";
-import { type OpenVolumeOptions, Volume } from "@holdfast/volume-node";
-import { MemberCaller } from "@holdfast/volume-node/light";
-import type { VolumePort } from "@holdfast/volume-node/internal";
+} from "@holdfast/remote";
+import { MemberCaller, type OpenVolumeOptions, Volume, type VolumePort } from "@holdfast/volume-node";
 
 /** Beside a batch, these calls make one write, so that a refusal has done nothing. */
 const SINGLE_WRITES: ReadonlySet<number> = new Set([compareAndSet.command, increment.command]);

@@ -2,9 +2,13 @@
 import { hexId, sleep } from "@holdfast/environment/internal";
 import { type JournalLoss, type Member, unconfirmedEnds } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
-import { openByPlan, type VolumePort } from "@holdfast/volume-node/internal";
-import { watchPorts } from "@holdfast/volume-node/light";
+import {
+  openByPlan,
+  type OpenVolumeOptions,
+  type Volume,
+  type VolumePort,
+  watchPorts,
+} from "@holdfast/volume-node";
 import { UnavailableError } from "../exit-codes.ts";
 import { type ReachOptions, withOwnVolume } from "./reach.ts";
 import { withDevice } from "./with-device.ts";

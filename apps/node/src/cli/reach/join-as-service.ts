@@ -1,6 +1,6 @@
-import { openGrowing } from "@holdfast/database/internal";
+import { openGrowing } from "@holdfast/database";
 import type { Logger } from "@holdfast/environment";
-import { type LastingObjects, openLastingObjects } from "@holdfast/volume-node/internal";
+import { type LastingObjects, openLastingObjects } from "@holdfast/volume-node";
 
 /** How a service takes part in the volume. */
 export interface ServiceMembership {

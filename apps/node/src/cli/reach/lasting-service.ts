@@ -1,6 +1,6 @@
 /* A command that works on objects until SIGTERM or SIGINT, with a log. It joins the volume again after an eviction. */
 import { CancelledError, type Logger } from "@holdfast/environment";
-import type { LastingObjects } from "@holdfast/volume-node/internal";
+import type { LastingObjects } from "@holdfast/volume-node";
 import { withEnding } from "../ending.ts";
 import { LogOutput } from "../output/log-output.ts";
 import { makeLog } from "../output/make-log.ts";

@@ -6,7 +6,7 @@ import {
   type MemberCaller,
   restingPorts,
   type VolumeCaller,
-} from "@holdfast/volume-node/light";
+} from "@holdfast/volume-node";
 import { fenceRemedy, FORMAT_VERSION, needsRenewal, type SuperBlock } from "@holdfast/volume/internal";
 
 /** Opens the volume for reading if no process has it open. */

@@ -9,7 +9,7 @@ import {
   pathOperand,
   suggestedCommand,
 } from "@holdfast/environment/internal";
-import { noticeOf } from "@holdfast/volume-node/light";
+import { noticeOf } from "@holdfast/volume-node";
 
 /** Events that are printed although the command continues. */
 const TOLD: ReadonlySet<unknown> = new Set(["volume.is-copy"]);

@@ -1,9 +1,8 @@
 /* Looks at what a dataset has, for the counts and hints of commands. */
 import { HoldfastError } from "@holdfast/environment";
 import { DatasetError, type Entry } from "@holdfast/item-store";
-import { getValues, PAGE_ITEMS_MAX } from "@holdfast/remote/internal";
-import type { AccessScan } from "@holdfast/volume-node";
-import { type CommandAccess, writtenDataset } from "@holdfast/volume-node/light";
+import { getValues, PAGE_ITEMS_MAX } from "@holdfast/remote";
+import { type AccessScan, type CommandAccess, writtenDataset } from "@holdfast/volume-node";
 import { ExitCode, exitCodeFor } from "../exit-codes.ts";
 
 /** True for damage, and for a dataset that is gone or incomplete. A count or a hint is no reason to fail for these. */

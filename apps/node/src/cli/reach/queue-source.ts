@@ -1,8 +1,8 @@
 /* The items of queues and collections, as commands read them. */
 import { utf8 } from "@holdfast/environment";
 import type { TextItem, TextReads } from "@holdfast/item-store/internal";
-import { describeDatasets } from "@holdfast/remote/internal";
-import type { CommandAccess, QueueSource } from "@holdfast/volume-node/light";
+import { describeDatasets } from "@holdfast/remote";
+import type { CommandAccess, QueueSource } from "@holdfast/volume-node";
 
 /** The way through a command's access, which may be to a volume at rest. */
 export function sourceOfAccess(access: CommandAccess): QueueSource {

@@ -12,9 +12,8 @@ import {
   SILENT_LOGGER,
 } from "@holdfast/environment/internal";
 import { openNewestCommit } from "@holdfast/member/internal";
-import { isMemberAddress } from "@holdfast/remote/internal";
+import { isMemberAddress } from "@holdfast/remote";
 import type { SuperBlock } from "@holdfast/volume";
-import type { OpenVolumeOptions, Volume } from "@holdfast/volume-node";
 import {
   CommandAccess,
   isAbandoned,
@@ -23,14 +22,16 @@ import {
   type LocalSuper,
   MemberCaller,
   noticeLog,
+  type OpenVolumeOptions,
   removeSocket,
   socketAddresses,
   socketCaller,
   superOf,
+  type Volume,
   type VolumeCaller,
-} from "@holdfast/volume-node/light";
+  type VolumePort,
+} from "@holdfast/volume-node";
 import { FORMAT_VERSION, VolumeError } from "@holdfast/volume/internal";
-import type { VolumePort } from "@holdfast/volume-node/internal";
 import type { RemoteCaller } from "../clients/remote-caller.ts";
 import { withEnding } from "../ending.ts";
 import { UnavailableError } from "../exit-codes.ts";

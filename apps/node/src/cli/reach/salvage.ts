@@ -4,9 +4,7 @@ import { deviceWith } from "@holdfast/environment/internal";
 import { type JournalLoss, journalLosses, openSalvaged } from "@holdfast/member/internal";
 import { readSuper, type SuperBlock, VOLUME_FORMAT_HASH } from "@holdfast/volume";
 import { nodeClock } from "@holdfast/platform-node";
-import { Volume } from "@holdfast/volume-node";
-import { isCachedFolder, type RepairParts, VolumePort } from "@holdfast/volume-node/internal";
-import { watchPorts } from "@holdfast/volume-node/light";
+import { isCachedFolder, type RepairParts, Volume, VolumePort, watchPorts } from "@holdfast/volume-node";
 import { withEnding } from "../ending.ts";
 import { withDevice } from "./with-device.ts";
 

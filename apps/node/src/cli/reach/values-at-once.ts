@@ -1,7 +1,7 @@
 /* Reads the values of several keys at one moment, so that a command never shows half of a batch. */
 import { nodeClock } from "@holdfast/platform-node";
-import { AskedScans, valuesThrough } from "@holdfast/remote/internal";
-import type { CommandAccess } from "@holdfast/volume-node/light";
+import { AskedScans, valuesThrough } from "@holdfast/remote";
+import type { CommandAccess } from "@holdfast/volume-node";
 
 type Values = readonly (Uint8Array | undefined)[];
 

@@ -7,9 +7,9 @@ import {
   isDatasetName,
 } from "@holdfast/item-store/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
-import { createDataset, describeDatasets } from "@holdfast/remote/internal";
+import { createDataset, describeDatasets } from "@holdfast/remote";
 import { UsageError } from "@holdfast/text";
-import { type CommandAccess, writtenDataset } from "@holdfast/volume-node/light";
+import { type CommandAccess, writtenDataset } from "@holdfast/volume-node";
 import type { RecordAccess } from "../collection/record-access.ts";
 import { type ReachOptions, withAccess } from "./reach.ts";
 

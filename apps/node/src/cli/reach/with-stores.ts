@@ -5,11 +5,9 @@
 import { defer, signalWithin, unlessAborted } from "@holdfast/environment/internal";
 import { ReadOnlyError } from "@holdfast/member";
 import type { CacheWait, FetchOptions, ObjectStore } from "@holdfast/object-store";
-import { isMemberAddress } from "@holdfast/remote/internal";
-import { openLastingObjects, VolumePort } from "@holdfast/volume-node/internal";
-import { isNotableWait } from "@holdfast/volume-node/light";
-import { openGrowing } from "@holdfast/database/internal";
-import { Volume } from "@holdfast/volume-node";
+import { isMemberAddress } from "@holdfast/remote";
+import { isNotableWait, openLastingObjects, Volume, VolumePort } from "@holdfast/volume-node";
+import { openGrowing } from "@holdfast/database";
 import { withEnding } from "../ending.ts";
 import { UnavailableError } from "../exit-codes.ts";
 import { printWarning } from "../output/output.ts";

@@ -1,8 +1,7 @@
 /*
  * `holdfast replicate run` and `check`: the jobs of a job file.
  */
-import type { ReplicationJob } from "@holdfast/replication-jobs";
-import { readJobFile } from "@holdfast/replication-jobs/job-files";
+import { readJobFile, type ReplicationJob } from "@holdfast/replication-jobs";
 import { formatDuration, NotFoundError, tableLines } from "@holdfast/text";
 import { print } from "../output/output.ts";
 import { runJobs, type RunSettings } from "./replicate.ts";

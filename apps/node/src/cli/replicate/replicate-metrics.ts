@@ -1,7 +1,7 @@
 /*
  * Job states in the text format of Prometheus. Prometheus reserves the labels "job" and "instance".
  */
-import { type Labels, type Metric, metricsText, type Sample } from "@holdfast/http/internal";
+import { type Labels, type Metric, metricsText, type Sample } from "@holdfast/http";
 import { type KnownDataset, type KnownReplicationJob, targetsOf } from "@holdfast/replication-jobs";
 
 /** A job, and how `replicate status` judges it. */

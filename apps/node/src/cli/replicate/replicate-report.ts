@@ -10,7 +10,7 @@ import type {
   SidePruning,
 } from "@holdfast/replication-jobs";
 import { tableLines } from "@holdfast/text";
-import { counted } from "@holdfast/volume-node/light";
+import { counted } from "@holdfast/volume-node";
 import { sizeOf } from "./replicate-progress.ts";
 
 /** States as people read them. */

@@ -3,10 +3,8 @@
  */
 import { parseLocalSide, resetDataset, setDatasetAside, type VolumeSide } from "@holdfast/replication-jobs";
 import { UsageError } from "@holdfast/text";
-import { Volume } from "@holdfast/volume-node";
-import { superOf } from "@holdfast/volume-node/light";
-import { DEFAULT_LISTEN_ADDRESS } from "@holdfast/volume-node/locations";
-import { openGrowing } from "@holdfast/database/internal";
+import { DEFAULT_LISTEN_ADDRESS, superOf, Volume } from "@holdfast/volume-node";
+import { openGrowing } from "@holdfast/database";
 import { withEnding } from "../ending.ts";
 import { print } from "../output/output.ts";
 import { joinWith, useAndLeave } from "../reach/reach.ts";

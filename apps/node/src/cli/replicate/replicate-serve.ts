@@ -2,9 +2,13 @@
  * `holdfast replicate serve`: lets other hosts send to this one, or fetch from it, by `tls://` sides.
  */
 import { type Logger, onAbort } from "@holdfast/environment/internal";
-import { type Client, openLocalSide, serveClients } from "@holdfast/replication-jobs";
-import { readClientsFile } from "@holdfast/replication-jobs/job-files";
-import { readKeyFile } from "@holdfast/replication-jobs/keys";
+import {
+  type Client,
+  openLocalSide,
+  readClientsFile,
+  readKeyFile,
+  serveClients,
+} from "@holdfast/replication-jobs";
 import { withEnding } from "../ending.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { makeLog } from "../output/make-log.ts";

@@ -4,7 +4,7 @@ import { isAbsolute, resolve } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
 import { hasSecrets, suggestedCommand } from "@holdfast/environment/internal";
 import { FileError, requirePosix, UsageError } from "@holdfast/text";
-import { userId } from "@holdfast/volume-node/light";
+import { userId } from "@holdfast/volume-node";
 import { Command } from "commander";
 import { addRunCommand, commandOf } from "../commands/run-options.ts";
 import { timingOf } from "../commands/run-times.ts";

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { createReadStream, existsSync } from "node:fs";
 import { mkdir, readdir, readFile, stat, writeFile } from "node:fs/promises";
 import { gzipSync } from "node:zlib";
-import { writeWholeFile } from "@holdfast/volume-node/light";
+import { writeWholeFile } from "@holdfast/volume-node";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { useWorkplace } from "@holdfast/workplace";
 import { beforeAll, expect, test, vi } from "vitest";

@@ -1,7 +1,7 @@
 /* `holdfast check` and `holdfast grow` on real files. Kinds of damage and crashes are tested in @holdfast/member. */
 import { open, readFile, stat, truncate } from "node:fs/promises";
 import { MIB } from "@holdfast/environment/internal";
-import { FileShelf } from "@holdfast/volume-node/light";
+import { FileShelf } from "@holdfast/volume-node";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";

@@ -6,7 +6,7 @@ import type { AddressInfo } from "node:net";
 import { join } from "node:path";
 import { all, openHere } from "@holdfast/database/test/stage";
 import { createStatusHandler } from "@holdfast/http";
-import { hostingOf } from "@holdfast/remote/internal";
+import { hostingOf } from "@holdfast/remote";
 import { serveCommands } from "@holdfast/volume-node/test/local-stage";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { type Result, useWorkplace } from "@holdfast/workplace";

@@ -5,7 +5,7 @@ import { basename, dirname, join } from "node:path";
 import { answering, backedUp } from "@holdfast/database/test/backup/stage";
 import { openHere } from "@holdfast/database/test/stage";
 import { SILENT_LOGGER } from "@holdfast/environment";
-import { listenHttp } from "@holdfast/http/internal";
+import { listenHttp } from "@holdfast/http";
 import { openPatientPort } from "@holdfast/volume-node/test/patient-volume";
 import { errorOf, keepDefaultTimes, MemberProcess, newFolder, useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";

@@ -1,7 +1,7 @@
 /* `holdfast repair` and `--skip-damage` on real files. Kinds of damage are tested in @holdfast/member. */
 import { open, readFile } from "node:fs/promises";
 import { MIB } from "@holdfast/environment/internal";
-import { prometheusText } from "@holdfast/http/internal";
+import { prometheusText } from "@holdfast/http";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";

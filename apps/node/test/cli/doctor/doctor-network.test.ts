@@ -4,7 +4,7 @@ import { createNodeTransport } from "@holdfast/platform-node";
 import { expect, onTestFinished, test } from "vitest";
 import { Dial } from "../../../src/cli/doctor/card.ts";
 import { DoctorNetwork } from "../../../src/cli/doctor/doctor-network.ts";
-import type { OpenedVolume } from "@holdfast/volume-node/internal";
+import type { OpenedVolume } from "@holdfast/volume-node";
 
 const key = new Uint8Array(32).fill(7);
 

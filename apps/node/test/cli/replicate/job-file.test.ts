@@ -1,7 +1,7 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { readJobFile } from "@holdfast/replication-jobs/job-files";
+import { readJobFile } from "@holdfast/replication-jobs";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { runHere } from "../../run-here.ts";
 

@@ -1,5 +1,5 @@
 /* One collection of a life: its oracle, and what a tool finds in it. */
-import type { CollectionStore, Item } from "@holdfast/collection/internal";
+import type { CollectionStore, Item } from "@holdfast/collection";
 import { PRESENT_FORMAT } from "@holdfast/values";
 import type { Volume } from "@holdfast/volume-node";
 import { storeOver, subjectOf } from "../../../src/collection/called-store.ts";

@@ -1,8 +1,14 @@
 /* Rates and latencies: one card for each kind of call, since their scales lie far apart. */
 import { CALL_KINDS, type CallKind } from "@holdfast/item-store";
 import { formatDuration } from "@holdfast/text";
-import type { Overview } from "@holdfast/volume-node";
-import { CALL_TITLES, formatLatency, formatRate, formatShare, type Rates } from "@holdfast/volume-node/light";
+import {
+  CALL_TITLES,
+  formatLatency,
+  formatRate,
+  formatShare,
+  type Overview,
+  type Rates,
+} from "@holdfast/volume-node";
 import { type Markup, markup } from "./markup.ts";
 import { chart, spanMsOf } from "./pictures.ts";
 

@@ -1,6 +1,5 @@
 /* The summary, errors, members, elections and locks. */
 import { formatDuration, formatSize, timeText } from "@holdfast/text";
-import type { Overview } from "@holdfast/volume-node";
 import {
   backupStateText,
   counted,
@@ -11,8 +10,9 @@ import {
   type MemberOverview,
   type MemberRates,
   namesText,
+  type Overview,
   sizeText,
-} from "@holdfast/volume-node/light";
+} from "@holdfast/volume-node";
 import { type Markup, markup, shownName } from "./markup.ts";
 import { bar, list } from "./pictures.ts";
 

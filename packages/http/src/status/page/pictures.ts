@@ -1,7 +1,6 @@
 /* Bars, charts and lists. Sizes are attributes of SVG, because the page's policy forbids style attributes. */
 import { formatDuration } from "@holdfast/text";
-import type { Overview } from "@holdfast/volume-node";
-import type { Rates } from "@holdfast/volume-node/light";
+import type { Overview, Rates } from "@holdfast/volume-node";
 import { type Content, type Markup, markup, shownName } from "./markup.ts";
 
 /** One line of a chart. */

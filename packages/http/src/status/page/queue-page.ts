@@ -1,15 +1,15 @@
 /* The page of one queue: its jobs by state, and its schedules. */
 import type { JobState, Schedule, StoredJob } from "@holdfast/job-queue/internal";
 import { formatDuration } from "@holdfast/text";
-import type { QueueStatus } from "@holdfast/volume-node";
 import {
   counted,
   isOverdue,
   limitTexts,
+  type QueueStatus,
   shortened,
   timingText,
   typesText,
-} from "@holdfast/volume-node/light";
+} from "@holdfast/volume-node";
 import { linkTo, type PagePlace, placeAfter, placeBefore } from "../../page-trail.ts";
 import { type QueueView, SHOWN_STATES, VALUE_LENGTH_MAX } from "../queue-view.ts";
 import { card, OPEN_NOTE, pageOf, time } from "./frame.ts";

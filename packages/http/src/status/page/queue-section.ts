@@ -1,7 +1,6 @@
 /* The queues of jobs. */
 import { formatDuration } from "@holdfast/text";
-import type { Overview, QueueStatus } from "@holdfast/volume-node";
-import { ageText, counted, limitTexts } from "@holdfast/volume-node/light";
+import { ageText, counted, limitTexts, type Overview, type QueueStatus } from "@holdfast/volume-node";
 import { type Markup, markup } from "./markup.ts";
 import { list } from "./pictures.ts";
 import { queueLink } from "./queue-page.ts";

@@ -1,7 +1,6 @@
 /* Space, levels, copies and caches. */
 import { formatDuration, formatSize } from "@holdfast/text";
-import type { Overview } from "@holdfast/volume-node";
-import { ageText, counted, type SpaceOverview } from "@holdfast/volume-node/light";
+import { ageText, counted, type Overview, type SpaceOverview } from "@holdfast/volume-node";
 import { type Markup, markup, shownName } from "./markup.ts";
 import { bar, barRow, list } from "./pictures.ts";
 

@@ -1,6 +1,5 @@
 /* The migrations and the builds of indexes that are not finished. */
-import type { Overview } from "@holdfast/volume-node";
-import { isProblem, workText } from "@holdfast/volume-node/light";
+import { isProblem, type Overview, workText } from "@holdfast/volume-node";
 import { type Markup, markup } from "./markup.ts";
 import { bar, list } from "./pictures.ts";
 

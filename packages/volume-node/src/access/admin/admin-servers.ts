@@ -3,7 +3,7 @@
  */
 import { TransportError } from "@holdfast/environment";
 import { nodePorts } from "@holdfast/platform-node";
-import { type LocalListenerOptions, serveLocally } from "@holdfast/remote/internal";
+import { type LocalListenerOptions, serveLocally } from "@holdfast/remote";
 import { publishSocket, removeSocket } from "./admin-socket.ts";
 
 /** The sockets at which one member serves commands. */

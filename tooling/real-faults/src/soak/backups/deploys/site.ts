@@ -1,6 +1,6 @@
 /* The machines of one seed, with their bucket and their time. */
 import { join } from "node:path";
-import { TIMES } from "@holdfast/backup/internal";
+import { TIMES } from "@holdfast/backup";
 import { Actor } from "../continuous/actor.ts";
 import { type DrillCalls, FaultyBucket, type Files } from "../continuous/faulty-bucket.ts";
 import type { SeedOptions } from "../continuous/run-seeds.ts";

@@ -1,6 +1,7 @@
 /* The classes of the errors that the package exports. `ErrorCode` is made of their codes. */
 export { ExtentError, FreeSpaceCorruptError, GrantExhaustedError } from "@holdfast/alloc-extent";
 export { TreeCorruptError } from "@holdfast/btree";
+export { WrongDigestError } from "@holdfast/caches";
 export {
   IndexError,
   InvalidRecordError,
@@ -10,13 +11,24 @@ export {
   MigrationStoppedError,
   NotIndexableError,
   NotUniqueError,
-} from "@holdfast/collection/errors";
+} from "@holdfast/collection";
 export {
   CompactionJobError,
   CompactionRefusedError,
   CompactionSpaceError,
   ManifestError,
 } from "@holdfast/compaction";
+export {
+  DatasetFullError,
+  DelayedError,
+  FullError,
+  JobFailedError,
+  JobUnavailableError,
+  LocationError,
+  RateLimitError,
+  TooManyDatabasesError,
+  UnrecoverableError,
+} from "@holdfast/database";
 export {
   CancelledError,
   DeviceError,
@@ -59,7 +71,6 @@ export {
 } from "@holdfast/lock-protocol";
 export { BackupError, CloseTimeoutError, NoRestError, ReadOnlyError, ReceiveError } from "@holdfast/member";
 export { VolumeEndpointError } from "@holdfast/volume-endpoint";
-export { WrongDigestError } from "@holdfast/caches";
 export { RequestError, SessionError, StreamError } from "@holdfast/net-reliable";
 export { ObjectDamagedError, ObjectError } from "@holdfast/object-store";
 export {
@@ -101,7 +112,3 @@ export { ClientError, MemberError, MemberGoneError, RemoteError, SessionEndedErr
 export { UpgradePendingError } from "@holdfast/values";
 export { ReopeningError } from "@holdfast/volume-node";
 export { BlockError, FrameError, MessageError } from "@holdfast/wire-format";
-export { FullError, LocationError, TooManyDatabasesError } from "./opening/errors.ts";
-export { DatasetFullError } from "./limits/errors.ts";
-export { DelayedError, RateLimitError, UnrecoverableError } from "./queue/handler-errors.ts";
-export { JobFailedError, JobUnavailableError } from "./queue/job-errors.ts";

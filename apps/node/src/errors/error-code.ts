@@ -1,7 +1,7 @@
 /* All errors that the package exports, as one type. */
 import { HoldfastError } from "@holdfast/environment";
 import type { InvalidCursorError } from "@holdfast/environment/internal";
-import type * as Exported from "../error-classes.ts";
+import type * as Exported from "./error-classes.ts";
 
 type InstanceWithCode<Class> = Class extends { readonly prototype: infer Instance extends HoldfastError }
   ? string extends Instance["code"]
