@@ -51,8 +51,8 @@ export interface BackupSettings extends Pick<BucketAccess, "onBytes"> {
   readonly claim?: string | undefined;
   /** True if a volume that is refused may be restored again, provided that the backup has all its writes. */
   readonly handOver?: boolean | undefined;
-  /** Absent for a command. The option of a program turns the backup on, and then each other program sends it as an *heir*. */
-  readonly role?: "option" | "heir" | undefined;
+  /** Absent for a command. The option of a program turns the backup on, and then each other program sends it as a *substitute*. */
+  readonly role?: "option" | "substitute" | undefined;
   readonly log: Logger;
 }
 
@@ -102,7 +102,7 @@ export class ContinuousBackup {
     this.bucket = bucket;
     this.#settings = settings;
     this.#ownership = new Ownership(settings.url, settings.claim, {
-      isHeir: settings.role === "heir",
+      isSubstitute: settings.role === "substitute",
       keepsToBinding: settings.role !== undefined && settings.handOver !== true,
       places: async (signal) => (await this.#link?.stored(signal))?.home?.places ?? [],
     });
@@ -113,7 +113,7 @@ export class ContinuousBackup {
       keepMs: settings.keepMs && Math.min(Math.ceil(settings.keepMs), Number.MAX_SAFE_INTEGER),
       place: backupPlaceOf(backupLocationOf(settings.url)),
       wholeAddress: settings.role === "option" ? bucket.address : undefined,
-      isHeir: settings.role === "heir" || undefined,
+      isSubstitute: settings.role === "substitute" || undefined,
     };
   }
 
@@ -162,10 +162,11 @@ export class ContinuousBackup {
     await this.checkAddress(volume, signal);
     const outdated = await inTurn(volume, signal, async (): Promise<Outdated | undefined> => {
       const { hasSender = false } = (await volume.member.status({ signal })).backup ?? {};
-      const { record, hasOnlyHeirs } = await link.stored(signal);
+      const { record, hasOnlySubstitutes } = await link.stored(signal);
       const { copy, supersededMs } = parseState(record?.state);
-      // Heirs cannot get a lost address back.
-      const isAwaited = hasOnlyHeirs === true && supersededMs !== undefined && this.#settings.role !== "heir";
+      // Substitutes cannot get a lost address back.
+      const isAwaited =
+        hasOnlySubstitutes === true && supersededMs !== undefined && this.#settings.role !== "substitute";
       const refusal =
         !hasSender || isAwaited || copy === "declared" ? await this.#admit(volume, signal) : undefined;
       if (refusal === undefined) {
@@ -210,11 +211,11 @@ export class ContinuousBackup {
     } catch (error) {
       if (error instanceof AddressTakenError || error instanceof BehindError) {
         const supersededMs = state.supersededMs ?? Math.floor(nodeClock.wallMs());
-        // An heir has asked for no backup, so its database ends as one that has lost the address does.
+        // A substitute has asked for no backup, so its database ends as one that has lost the address does.
         // So does one whose hand-over was cut short, which would still read.
-        const isLost = state.stop === "handing" || (state.stop === undefined && role === "heir");
+        const isLost = state.stop === "handing" || (state.stop === undefined && role === "substitute");
         await store({ ...state, supersededMs, stop: isLost ? "lost" : state.stop });
-        return role === "heir" ? undefined : new BackupError(error.code, error.message);
+        return role === "substitute" ? undefined : new BackupError(error.code, error.message);
       }
       // A copy, or a database that was refused before and is not stopped, would confirm writes that no restore gives.
       const wasRefused =

@@ -67,7 +67,7 @@ export const BackupCommand = {
   /** It is refused while the volume takes no writes, and does nothing otherwise. */
   mayWrite: 275,
   /** A member that runs a program asks for each later {@link BackupNotice}. The body is the last one that it has. */
-  follow: 276,
+  subscribe: 276,
   /** The server's {@link BackupNotice}. The member answers when it has obeyed it. */
   notice: 277,
   /** The server answers when no other member is getting the address or giving it up. */
@@ -109,7 +109,7 @@ export interface BackupOffer extends Pick<BackupRecord, "target" | "everyMs"> {
   /** Present if a program has asked for this address, and so turns the backup on for all programs. */
   readonly wholeAddress?: string | undefined;
   /** True for a program that sends because another one has turned the backup on. */
-  readonly isHeir?: boolean | undefined;
+  readonly isSubstitute?: boolean | undefined;
 }
 
 export const BackupOffer: MessageCodec<BackupOffer> = openMessage<BackupOffer>("BackupOffer", {
@@ -119,7 +119,7 @@ export const BackupOffer: MessageCodec<BackupOffer> = openMessage<BackupOffer>("
   keepMs: optional(uint53),
   place: optional(string(BACKUP_PLACE_LENGTH)),
   wholeAddress: optional(utf8Text(BACKUP_WHOLE_ADDRESS_BYTES_MAX)),
-  isHeir: optional(bool),
+  isSubstitute: optional(bool),
 });
 
 /** What a program must know of its database's backup. It is empty without a backup. */
@@ -188,14 +188,14 @@ export const BackupOutcome: MessageCodec<BackupOutcome> = openMessage<BackupOutc
 export interface StoredBackup {
   readonly record: BackupRecord | undefined;
   readonly home?: BackupHome | undefined;
-  /** True if no process has asked to send, although some may do so as heirs. */
-  readonly hasOnlyHeirs?: boolean | undefined;
+  /** True if no process has asked to send, although some may do so as substitutes. */
+  readonly hasOnlySubstitutes?: boolean | undefined;
 }
 
 export const StoredBackup: MessageCodec<StoredBackup> = openMessage<StoredBackup>("StoredBackup", {
   record: optional(BackupRecord),
   home: optional(BackupHome),
-  hasOnlyHeirs: optional(bool),
+  hasOnlySubstitutes: optional(bool),
 });
 
 /** A sender looks for questions at this interval. */

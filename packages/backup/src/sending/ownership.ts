@@ -52,7 +52,7 @@ export interface Admission {
 /** The rights of a thread, and what its volume knows. */
 export interface Bearing {
   /** True for a program without the option. It never takes the address from another database. */
-  readonly isHeir?: boolean;
+  readonly isSubstitute?: boolean;
   /** True if the database is refused at an address that is bound to another location. */
   readonly keepsToBinding?: boolean;
   /** The places that the volume records for its senders. */
@@ -104,7 +104,7 @@ export class Ownership {
       if (found.standing === "copy" && access.isBound !== true) return given;
       const [highest] = found.claims;
       const isOfOther = highest !== undefined && highest.owner !== this.#ownerOf(state);
-      if (found.standing === "copy" || (this.#bearing.isHeir === true && isOfOther))
+      if (found.standing === "copy" || (this.#bearing.isSubstitute === true && isOfOther))
         throw new AddressTakenError(
           conflictOf(access, found, this.#url)?.message ?? "another database has the address",
         );

@@ -78,7 +78,8 @@ interface Payload {
   readonly stored?: SenderState | undefined;
 }
 
-const HEIR_NOTE = 'an earlier open has turned the backup on, and "holdfast backup" with --forget ends it';
+const SUBSTITUTE_NOTE =
+  'an earlier open has turned the backup on, and "holdfast backup" with --forget ends it';
 
 const CONFLICT = "ERR_HOLDFAST_BACKUP_CONFLICT";
 
@@ -417,7 +418,7 @@ export class Sender implements BackupSender {
         log.warn(facts, "another database has the address of the backup");
     } else if (isNew)
       log.warn(
-        { ...facts, ...(this.offer.isHeir === true && { note: HEIR_NOTE }) },
+        { ...facts, ...(this.offer.isSubstitute === true && { note: SUBSTITUTE_NOTE }) },
         "the backup fails, so a restore would lack the latest writes",
       );
     this.#warnedOf = problem;

@@ -156,7 +156,7 @@ export class Protocol {
     const { disk } = databaseOf(world, self);
     const left =
       disk && !this.#has("it does not release while a worker stays") ? release(world, disk.claim) : world;
-    return change(left, self, { isHeir: true, isHeld: false });
+    return change(left, self, { isSubstitute: true, isHeld: false });
   }
 
   /** A process with the option opens the folder. Only such a process gets the address back from another database. */
@@ -166,18 +166,18 @@ export class Protocol {
       life === "on" &&
       tenure === Tenure.ended &&
       !this.#has("a process with the option starts beside a worker");
-    return isRefused ? world : change(world, self, { isHeir: false });
+    return isRefused ? world : change(world, self, { isSubstitute: false });
   }
 
   /** A process without the option opens the folder. Undefined for the copy of one, which is then no part of the model. */
   startWorker(world: World, self: number): World | undefined {
     const isCopy = databaseOf(world, self).disk?.claim.writer !== self;
     if (isCopy && this.#has("a copy of the folder contacts nothing without the option")) return undefined;
-    return this.begin(change(world, self, { isHeir: true }), self, "start");
+    return this.begin(change(world, self, { isSubstitute: true }), self, "start");
   }
 
   close(world: World, self: number): World {
-    return databaseOf(world, self).isHeir && !this.#has("a process without the option sends")
+    return databaseOf(world, self).isSubstitute && !this.#has("a process without the option sends")
       ? change(world, self, { life: "off" })
       : this.begin(world, self, "close");
   }
@@ -273,7 +273,7 @@ export class Protocol {
   }
 
   #beginClaim(world: World, self: number): World {
-    const { disk: given, task, step, isHeir } = databaseOf(world, self);
+    const { disk: given, task, step, isSubstitute } = databaseOf(world, self);
     const asking = change(world, self, { next: "ask", wanted: highest(world) + 1 });
     if (given === undefined) {
       const rule: Rule =
@@ -294,7 +294,7 @@ export class Protocol {
       });
     const isOfOther = world.claims[0]?.owner !== given.claim.owner;
     if (
-      isHeir &&
+      isSubstitute &&
       (standing === "behind" || (isOfOther && this.#has("it claims only above a claim of its database")))
     )
       return change(end(world, self), self, {

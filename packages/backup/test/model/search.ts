@@ -98,7 +98,7 @@ export function search(bounds: Bounds, without?: Rule): Result {
 }
 
 function* movesOf(protocol: Protocol, world: World, self: number, bounds: Bounds): Moves {
-  const [{ disk, life, task, next, isHeir }, { isPatient, third }] = [databaseOf(world, self), bounds];
+  const [{ disk, life, task, next, isSubstitute }, { isPatient, third }] = [databaseOf(world, self), bounds];
   if (life === "paused") {
     // An owner that wakes between the end of a wait and the claim has answered too late.
     if (world.databases.every((each) => each.next !== "claim")) yield ["wakes", protocol.look(world, self)];
@@ -115,7 +115,7 @@ function* movesOf(protocol: Protocol, world: World, self: number, bounds: Bounds
   if (life === "on" && disk?.stop !== undefined) yield ["obeys", protocol.obey(world, self)];
   if (bounds.hasWorkers === true && disk !== undefined && task === undefined) {
     if (life === "off") yield ["starts a worker", protocol.startWorker(world, self)];
-    else if (isHeir) yield ["starts its web process", protocol.startWebProcess(world, self)];
+    else if (isSubstitute) yield ["starts its web process", protocol.startWebProcess(world, self)];
     else yield ["closes its web process", protocol.leaveWorker(world, self)];
   }
   if (task === "hand over" && protocol.awaitsProcesses(world, self)) return;
@@ -201,9 +201,9 @@ function breachIn(protocol: Protocol, world: World, bounds: Bounds, checked: Cod
   const { writes } = newestIn(world);
   if ((world.flushed & ~world.givenUp & ~writes) !== 0) return "a flushed write is lost";
   if (world.claims.some(({ writer }) => protocol.isLaptop(writer))) return "a laptop gets the address";
-  for (const [self, { disk, next, wanted, isHeir }] of world.databases.entries()) {
+  for (const [self, { disk, next, wanted, isSubstitute }] of world.databases.entries()) {
     if (disk?.isCopy === true && protocol.takesWrites(world, self)) return "a copy confirms a write";
-    if (!isHeir || next !== "read") continue;
+    if (!isSubstitute || next !== "read") continue;
     const own = world.claims.find(({ number, writer }) => number === wanted && writer === self);
     if (!world.claims.some(({ number, owner }) => number === wanted - 1 && owner === own?.owner))
       return "a process without the option takes the address";
@@ -235,7 +235,9 @@ function breachIn(protocol: Protocol, world: World, bounds: Bounds, checked: Cod
   // The others may be dead. A database that is in a task comes to rest by a kill.
   for (const [self, database] of world.databases.entries()) {
     if (database.task !== undefined || protocol.isLaptop(self)) continue;
-    const attended = database.isHeir ? databaseOf(protocol.startWebProcess(world, self), self) : database;
+    const attended = database.isSubstitute
+      ? databaseOf(protocol.startWebProcess(world, self), self)
+      : database;
     const databases = ALL.map((each) => (each === self ? attended : EMPTY));
     const alone = { ...world, databases, confirmed: 0, flushed: 0, mishapsCount: 0 };
     const breach = addWorld(checked, alone) && breachAlone(protocol, alone, self);

@@ -82,7 +82,7 @@ export interface Database {
   /** One of {@link Tenure}. It follows the stop on the disk, but not at once. */
   readonly tenure: number;
   /** True if none of its running processes has the option `backup`. */
-  readonly isHeir: boolean;
+  readonly isSubstitute: boolean;
 }
 
 export interface World {
@@ -114,7 +114,7 @@ export const EMPTY: Database = {
   wanted: 0,
   step: undefined,
   tenure: Tenure.full,
-  isHeir: false,
+  isSubstitute: false,
 };
 
 /** The first database owns the address, and the two others have empty disks. */
@@ -190,7 +190,7 @@ export function databaseOf({ databases }: World, index: number): Database {
 }
 
 export function change(world: World, self: number, changes: Partial<Database>): World {
-  const { disk, life, task, next, isHeld, wanted, step, tenure, isHeir } = databaseOf(world, self);
+  const { disk, life, task, next, isHeld, wanted, step, tenure, isSubstitute } = databaseOf(world, self);
   const { claims, ends, steps, confirmed, flushed, givenUp, mishapsCount } = world;
   // Each move comes here, and spreads of objects with many shapes are slow.
   const databases = world.databases.slice();
@@ -203,7 +203,7 @@ export function change(world: World, self: number, changes: Partial<Database>): 
     wanted: changes.wanted ?? wanted,
     step: "step" in changes ? changes.step : step,
     tenure: changes.tenure ?? tenure,
-    isHeir: changes.isHeir ?? isHeir,
+    isSubstitute: changes.isSubstitute ?? isSubstitute,
   };
   return { claims, ends, steps, confirmed, flushed, givenUp, mishapsCount, databases };
 }
@@ -228,9 +228,9 @@ export function addWorld(codes: CodeLists, world: World): boolean {
   codes.push(steps.length);
   for (const claim of claims) codes.push(claimCode(claim));
   for (const step of steps) addStep(codes, step);
-  for (const { disk, life, task, next, isHeld, wanted, step, tenure, isHeir } of databases) {
+  for (const { disk, life, task, next, isHeld, wanted, step, tenure, isSubstitute } of databases) {
     codes.push(LIVES.indexOf(life) * 100 + TASKS.indexOf(task) * 10 + REQUESTS.indexOf(next));
-    codes.push(wanted * 16 + tenure * 4 + Number(isHeir) * 2 + Number(isHeld));
+    codes.push(wanted * 16 + tenure * 4 + Number(isSubstitute) * 2 + Number(isHeld));
     if (step === undefined) codes.push(0);
     else addStep(codes, step);
     if (disk === undefined) codes.push(0);

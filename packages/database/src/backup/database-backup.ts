@@ -1,6 +1,6 @@
 /*
  * This thread's part in the continuous backup of a database. The backup belongs to the database: once a program has turned it on, each
- * thread that may write takes its turn as the sender. One without the option is an *heir*.
+ * thread that may write takes its turn as the sender. One without the option is a *substitute*.
  */
 import type { ContinuousBackup, Outdated } from "@holdfast/backup";
 import { defer, type Logger, Mutex } from "@holdfast/environment/internal";
@@ -29,12 +29,12 @@ export interface BackupSite {
 export class DatabaseBackup {
   readonly #site: BackupSite;
   readonly #starting: Mutex = new Mutex();
-  readonly #followed: WeakSet<VolumePort> = new WeakSet();
+  readonly #subscribed: WeakSet<VolumePort> = new WeakSet();
   #sender: ContinuousBackup | undefined;
   /** It is "opening" until the first handle has shown its options, and "apart" after `restoreOnly`, which writes to no address. */
-  #role: "opening" | "option" | "heir" | "apart" = "opening";
+  #role: "opening" | "option" | "substitute" | "apart" = "opening";
   #notice: BackupNotice = {};
-  /** The address that this heir sends to, or has failed to open. */
+  /** The address that this substitute sends to, or has failed to open. */
   #inherited: string | undefined;
 
   constructor(site: BackupSite) {
@@ -45,11 +45,11 @@ export class DatabaseBackup {
   readonly whenCertain = (): Promise<void> | undefined => this.#sender?.whenCertain();
 
   /** Learns the state of the backup from a member's server, now and at each change. */
-  async follow(volume: VolumePort, signal: AbortSignal | undefined): Promise<void> {
-    if (this.#site.found.free !== undefined || this.#followed.has(volume)) return;
+  async subscribe(volume: VolumePort, signal: AbortSignal | undefined): Promise<void> {
+    if (this.#site.found.free !== undefined || this.#subscribed.has(volume)) return;
     let isTold = false;
-    await volume.joined().followBackup((notice) => ((isTold = true), this.#obey(notice)), signal);
-    this.#followed.add(volume);
+    await volume.joined().subscribeToBackup((notice) => ((isTold = true), this.#obey(notice)), signal);
+    this.#subscribed.add(volume);
     // The server sends no empty notice to a new member.
     if (!isTold) await this.#obey({});
   }
@@ -62,10 +62,10 @@ export class DatabaseBackup {
   open(option: BackupOption | undefined, signal: AbortSignal | undefined): Promise<Outdated | undefined> {
     return this.#starting.run(async () => {
       const { lasting, found } = this.#site;
-      await lasting.repeat((volume) => this.follow(volume, signal), signal);
+      await lasting.repeat((volume) => this.subscribe(volume, signal), signal);
       const wanted = option?.backupOf(found.url, "option");
       if (wanted !== undefined) return await this.#turnOn(wanted, signal);
-      if (this.#role === "opening") this.#role = option === undefined ? "heir" : "apart";
+      if (this.#role === "opening") this.#role = option === undefined ? "substitute" : "apart";
       await this.#inherit(signal);
       return undefined;
     });
@@ -90,7 +90,7 @@ export class DatabaseBackup {
 
   #obey(notice: BackupNotice): Promise<void> {
     this.#notice = notice;
-    if (this.#role === "heir" && notice.home?.address !== this.#inherited)
+    if (this.#role === "substitute" && notice.home?.address !== this.#inherited)
       this.#starting
         .run(() => this.#inherit(undefined))
         .catch((error: unknown) => error instanceof ClosedError || this.#warn(error));
@@ -105,7 +105,7 @@ export class DatabaseBackup {
         `this process already backs the database up to ${address}: a database has one address`,
       );
     }
-    // An heir at the same address goes on until the option has replaced it, so that a refusal leaves it sending.
+    // A substitute at the same address goes on until the option has replaced it, so that a refusal leaves it sending.
     if (address !== wanted.bucket.address) await this.#withdraw(signal);
     const outdated = await this.#begin(wanted, signal);
     if (outdated === undefined) this.#role = "option";
@@ -113,15 +113,15 @@ export class DatabaseBackup {
   }
 
   async #inherit(signal: AbortSignal | undefined): Promise<void> {
-    const home = this.#role === "heir" ? await this.#ownHome() : undefined;
-    if (this.#role !== "heir" || home?.address === this.#inherited) return;
+    const home = this.#role === "substitute" ? await this.#ownHome() : undefined;
+    if (this.#role !== "substitute" || home?.address === this.#inherited) return;
     await this.#withdraw(signal);
     if (home?.address === undefined) return;
     const { address, everyMs } = home;
     const { found, log } = this.#site;
     try {
       const option = await BackupOption.load({ address, everyMs }, found.folder ?? found.url, log);
-      await this.#begin(option.backupOf(found.url, "heir") as ContinuousBackup, signal);
+      await this.#begin(option.backupOf(found.url, "substitute") as ContinuousBackup, signal);
     } catch (error) {
       if (!(error instanceof BackupError)) throw error;
       this.#warn(error);

@@ -66,13 +66,13 @@ export class BackupLink {
   }
 
   /** Passes each change of the backup's state to `obey`, the present one before this call resolves. The server waits for `obey`, which must not reject. */
-  async follow(
+  async subscribe(
     obey: (notice: BackupNotice) => Promise<void>,
     signal: AbortSignal | undefined,
   ): Promise<void> {
     this.#obey = obey;
     // A server of an earlier release only refuses writes. Its successor is asked again.
-    await this.#isKnown(BackupCommand.follow, BackupNotice.encode(this.#notice), signal);
+    await this.#isKnown(BackupCommand.subscribe, BackupNotice.encode(this.#notice), signal);
   }
 
   /** Runs `work` while no other member has its turn. `work` gets false from a server of release 0.7, which gives no turns. */
@@ -91,7 +91,7 @@ export class BackupLink {
   /** Tells a new server of this member's part in the backup. The server relies on knowing that once all members have reported. */
   meet(tell: (command: number, body: Uint8Array) => void): void {
     if (this.#hasTurn) tell(BackupCommand.keepTurn, EMPTY_BODY);
-    if (this.#obey !== undefined) tell(BackupCommand.follow, BackupNotice.encode(this.#notice));
+    if (this.#obey !== undefined) tell(BackupCommand.subscribe, BackupNotice.encode(this.#notice));
     if (this.#sender !== undefined) tell(BackupCommand.offer, BackupOffer.encode(this.#sender.offer));
     // A server of release 0.7 takes an offer only after the report.
     this.#offer();

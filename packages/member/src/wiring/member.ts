@@ -337,9 +337,9 @@ export class Member {
     yield* writeBackup(await this.backupParts(), options);
   }
 
-  /** See `BackupLink.follow`. */
-  followBackup(...call: Parameters<BackupParts["continuous"]["follow"]>): Promise<void> {
-    return this.#parts.backup.follow(...call);
+  /** See `BackupLink.subscribe`. */
+  subscribeToBackup(...call: Parameters<BackupParts["continuous"]["subscribe"]>): Promise<void> {
+    return this.#parts.backup.subscribe(...call);
   }
 
   /** Returns the internals that the code for writing and restoring backups needs. */

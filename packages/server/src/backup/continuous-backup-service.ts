@@ -40,7 +40,7 @@ import { amendRecord, baseRemovals, commitEdits } from "./backup-bases.ts";
 import { BackupSchedule, type RoundResult } from "./backup-schedule.ts";
 import { lagOf } from "./backup-status.ts";
 import { reservations, resumption } from "./continuation.ts";
-import { Followers } from "./followers.ts";
+import { Subscribers } from "./subscribers.ts";
 import { homeAfter, isOfProgram } from "./home.ts";
 import { Moments, type TakenMoment } from "./moments.ts";
 import { type Sender, Senders } from "./senders.ts";
@@ -71,7 +71,7 @@ export class ContinuousBackupService implements Service {
     [BackupCommand.look, (rid, body) => this.#look(rid, LookRequest.decode(body))],
     [BackupCommand.replace, (_rid, body) => this.#replace(ReplaceStateRequest.decode(body))],
     [BackupCommand.withdraw, (rid) => this.#withdraw(rid)],
-    [BackupCommand.follow, (rid, body) => this.#follow(rid, BackupNotice.decode(body))],
+    [BackupCommand.subscribe, (rid, body) => this.#subscribe(rid, BackupNotice.decode(body))],
     [BackupCommand.mayWrite, () => Promise.resolve(EMPTY_BODY)],
     [BackupCommand.takeTurn, (rid) => this.#turns.take(rid, this.#writers.known()).then(() => EMPTY_BODY)],
     [BackupCommand.keepTurn, async (rid) => (this.#isMember(rid) && this.#turns.keep(rid), EMPTY_BODY)],
@@ -80,7 +80,7 @@ export class ContinuousBackupService implements Service {
   /** A member sends these to a new server before it reports, so it is not present yet. */
   readonly openCommands: ReadonlySet<number> = new Set([
     BackupCommand.offer,
-    BackupCommand.follow,
+    BackupCommand.subscribe,
     BackupCommand.keepTurn,
   ]);
   readonly pass: WriteStop["pass"] = (command, handle) => this.#stop.pass(command, handle);
@@ -90,7 +90,7 @@ export class ContinuousBackupService implements Service {
   readonly #writers: Writers;
   readonly #moments: Moments;
   readonly #senders: Senders;
-  readonly #followers: Followers;
+  readonly #subscribers: Subscribers;
   readonly #turns: Turns;
   readonly #schedule: BackupSchedule;
   /**
@@ -111,9 +111,9 @@ export class ContinuousBackupService implements Service {
   constructor(context: ServiceContext) {
     this.#context = context;
     this.#writers = new Writers(context);
-    this.#followers = new Followers(context);
+    this.#subscribers = new Subscribers(context);
     this.#turns = new Turns(context.roster);
-    this.#stop = new WriteStop(context, () => this.#known(), this.#followers);
+    this.#stop = new WriteStop(context, () => this.#known(), this.#subscribers);
     this.#moments = new Moments(context, this.#writers, this.#unsent);
     this.#senders = new Senders(context);
     this.#schedule = new BackupSchedule(context, {
@@ -145,7 +145,7 @@ export class ContinuousBackupService implements Service {
   memberRemoved(rid: bigint, how: Removal): void {
     this.#writers.removed(rid, how);
     this.memberGone(rid);
-    this.#followers.remove(rid);
+    this.#subscribers.remove(rid);
     if (how === "left") return;
     // The member did not leave in order. It may have died after a write and before it told the server, so the backup
     // assumes that there are unsent writes.
@@ -154,7 +154,7 @@ export class ContinuousBackupService implements Service {
   }
 
   isWanted(rid: bigint): boolean {
-    return this.#writers.isAwaited(rid) || this.#followers.isAwaited(rid) || this.#turns.isAwaited(rid);
+    return this.#writers.isAwaited(rid) || this.#subscribers.isAwaited(rid) || this.#turns.isAwaited(rid);
   }
 
   backupStatus(): ContinuousBackupStatus | undefined {
@@ -177,7 +177,7 @@ export class ContinuousBackupService implements Service {
     this.#schedule.close();
     this.#cancelCommit?.();
     this.#senders.cancel();
-    this.#followers.close();
+    this.#subscribers.close();
     this.#writers.close(error);
   }
 
@@ -206,7 +206,7 @@ export class ContinuousBackupService implements Service {
     return this.#context.roster.isPresent(rid) || this.#writers.isExpected(rid);
   }
 
-  /** Resolves when the locks, the offers and the followers of all members are known. */
+  /** Resolves when the locks, the offers and the subscribers of all members are known. */
   #known(): Promise<unknown> {
     return Promise.all([this.#loaded, this.#writers.known()]);
   }
@@ -266,7 +266,7 @@ export class ContinuousBackupService implements Service {
   async #offer(rid: bigint, offer: BackupOffer): Promise<Uint8Array> {
     await this.#loaded;
     if (this.#isMember(rid)) this.#senders.add({ rid, offer });
-    this.#followers.setLeaving(rid, false);
+    this.#subscribers.setLeaving(rid, false);
     this.#schedule.review();
     await this.#reviewHome();
     return EMPTY_BODY;
@@ -274,7 +274,7 @@ export class ContinuousBackupService implements Service {
 
   #dismiss(rid: bigint): void {
     this.#senders.remove(rid);
-    this.#followers.setLeaving(rid, true);
+    this.#subscribers.setLeaving(rid, true);
     this.#schedule.review();
     this.#reviewHome().catch(this.#context.onFatal);
   }
@@ -293,19 +293,19 @@ export class ContinuousBackupService implements Service {
 
   #setHome(home: BackupHome | undefined): void {
     this.#home = home;
-    this.#followers.announce({ home, isAttended: this.#senders.offers.some(isOfProgram) || undefined });
+    this.#subscribers.announce({ home, isAttended: this.#senders.offers.some(isOfProgram) || undefined });
   }
 
-  async #follow(rid: bigint, known: BackupNotice): Promise<Uint8Array> {
+  async #subscribe(rid: bigint, known: BackupNotice): Promise<Uint8Array> {
     await this.#loaded;
-    if (this.#isMember(rid)) this.#followers.add(rid, known);
+    if (this.#isMember(rid)) this.#subscribers.add(rid, known);
     return EMPTY_BODY;
   }
 
   async #read(): Promise<Uint8Array> {
     await this.#loaded;
-    const hasOnlyHeirs = this.#senders.offers.every(({ isHeir }) => isHeir === true);
-    return StoredBackup.encode({ record: await this.#readRecord(), home: this.#home, hasOnlyHeirs });
+    const hasOnlySubstitutes = this.#senders.offers.every(({ isSubstitute }) => isSubstitute === true);
+    return StoredBackup.encode({ record: await this.#readRecord(), home: this.#home, hasOnlySubstitutes });
   }
 
   async #flush(rid: bigint, { offer, isOwnOnly, isForProgram }: FlushBackupRequest): Promise<Uint8Array> {
@@ -329,10 +329,10 @@ export class ContinuousBackupService implements Service {
         await datasets.backup.setHome(home);
       });
       this.#record = record;
-      // The heirs send no more once the backup is forgotten.
+      // The substitutes send no more once the backup is forgotten.
       if (home === undefined)
         for (const { rid, offer } of this.#senders.candidates(undefined))
-          if (offer.isHeir === true) this.#senders.remove(rid);
+          if (offer.isSubstitute === true) this.#senders.remove(rid);
       this.#setHome(home);
       this.#stop.set(stopIn(record));
       this.#senders.cancel();
@@ -377,7 +377,7 @@ export class ContinuousBackupService implements Service {
   async #withdraw(rid: bigint): Promise<Uint8Array> {
     this.#dismiss(rid);
     await this.#known();
-    const isNeeded = this.#home?.address !== undefined && this.#followers.isAnyStaying;
+    const isNeeded = this.#home?.address !== undefined && this.#subscribers.isAnyStaying;
     return BackupVerdict.encode({ isSo: this.#senders.offers.length === 0 && !isNeeded });
   }
 

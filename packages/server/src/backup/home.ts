@@ -2,8 +2,8 @@
 import { BACKUP_PLACES_MAX, type BackupHome, type BackupOffer } from "@holdfast/volume/internal";
 
 /** True for the offer of a program, and false for that of a command. */
-export function isOfProgram({ wholeAddress, isHeir }: BackupOffer): boolean {
-  return wholeAddress !== undefined || isHeir === true;
+export function isOfProgram({ wholeAddress, isSubstitute }: BackupOffer): boolean {
+  return wholeAddress !== undefined || isSubstitute === true;
 }
 
 /**

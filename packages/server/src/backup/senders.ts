@@ -62,14 +62,17 @@ export class Senders {
 
   /**
    * Lets one sender look for questions, so that an idle database makes one request in each interval. Another one takes over when it is
-   * late. An heir gives way to the others, because it cannot take the address back.
+   * late. A substitute gives way to the others, because it cannot take the address back.
    */
   turnOf(rid: bigint, everyMs: number): Omit<LookReply, "record"> {
     const [looker, nowMs] = [this.#looker, this.#context.clock.now()];
-    const isHeir = (member: bigint): boolean => this.#offers.get(member)?.isHeir === true;
+    const isSubstitute = (member: bigint): boolean => this.#offers.get(member)?.isSubstitute === true;
     const isAgain = looker?.rid === rid;
     const isTurn =
-      looker === undefined || isAgain || nowMs >= looker.lateMs || (isHeir(looker.rid) && !isHeir(rid));
+      looker === undefined ||
+      isAgain ||
+      nowMs >= looker.lateMs ||
+      (isSubstitute(looker.rid) && !isSubstitute(rid));
     if (isTurn) this.#looker = { rid, lateMs: nowMs + 1.5 * everyMs };
     return { isTurn, isAgain };
   }

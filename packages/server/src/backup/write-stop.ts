@@ -16,7 +16,7 @@ import {
 import { unpackKey } from "@holdfast/wire-format/internal";
 import { RefusedError } from "../refusals.ts";
 import type { ServiceContext } from "../service.ts";
-import type { Followers } from "./followers.ts";
+import type { Subscribers } from "./subscribers.ts";
 
 /** The requests that change what a backup holds. */
 const CHANGES: ReadonlySet<number> = new Set([
@@ -38,27 +38,27 @@ export class WriteStop {
   banned: Promise<unknown> | undefined;
   readonly #context: ServiceContext;
   readonly #known: () => Promise<unknown>;
-  readonly #followers: Followers;
+  readonly #subscribers: Subscribers;
   readonly #running: Set<Promise<unknown>> = new Set();
   #stop: BackupStop | undefined;
 
-  /** @param known - Resolves when the server knows all locks and followers. */
-  constructor(context: ServiceContext, known: () => Promise<unknown>, followers: Followers) {
+  /** @param known - Resolves when the server knows all locks and subscribers. */
+  constructor(context: ServiceContext, known: () => Promise<unknown>, subscribers: Subscribers) {
     this.#context = context;
     this.#known = known;
-    this.#followers = followers;
+    this.#subscribers = subscribers;
   }
 
   set(stop: BackupStop | undefined): void {
     if (stop === this.#stop) return;
     const { committer } = this.#context;
     this.#stop = stop;
-    this.#followers.announce({ stop });
+    this.#subscribers.announce({ stop });
     if (stop === undefined) {
       [committer.bansAll, this.banned, this.settled] = [false, undefined, Promise.resolve()];
       return;
     }
-    const obeyed = this.#known().then(() => this.#followers.obeyed());
+    const obeyed = this.#known().then(() => this.#subscribers.obeyed());
     const settled: Promise<unknown> =
       stop === "handing" && !committer.bansAll
         ? obeyed.then(() => (this.settled === settled ? this.#ban() : this.settled))

@@ -129,7 +129,7 @@ export async function runForget(url: string, reach: ReachOptions): Promise<void>
   const isForgotten = await withGrowingVolume(url, reach, async (volume, signal) => {
     const { backup } = await volume.member.status({ signal });
     const { continuous } = await volume.joined().backupParts();
-    if (backup?.hasSender === true && (await continuous.stored(signal)).hasOnlyHeirs !== true)
+    if (backup?.hasSender === true && (await continuous.stored(signal)).hasOnlySubstitutes !== true)
       throw new BackupError(
         "ERR_HOLDFAST_BACKUP_CONFLICT",
         `a process still sends the backup of ${locationOf(url)}: stop it, or restart it without the option backup`,

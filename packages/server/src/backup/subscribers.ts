@@ -1,7 +1,7 @@
 /*
  * Tells the members that run programs what the database's backup asks of them: to end their calls, or to take a turn as the sender.
  *
- * A follower answers a notice when it has obeyed it. So a database releases its address only after each follower has answered or is removed.
+ * A subscriber answers a notice when it has obeyed it. So a database releases its address only after each subscriber has answered or is removed.
  */
 import type { Cancel } from "@holdfast/environment";
 import { BackupCommand, BackupNotice } from "@holdfast/volume/internal";
@@ -11,7 +11,7 @@ import type { ServiceContext } from "../service.ts";
 /** The delay before a notice is repeated to a member whose window was full. */
 const TELL_AGAIN_MS = 250;
 
-interface Follower {
+interface Subscriber {
   /** The last notice that it has, or that is under way. */
   told: Uint8Array;
   /** Present until it has answered that notice. */
@@ -20,10 +20,10 @@ interface Follower {
   isLeaving: boolean;
 }
 
-/** The followers at one server. */
-export class Followers {
+/** The subscribers at one server. */
+export class Subscribers {
   readonly #context: Pick<ServiceContext, "sessions" | "roster" | "clock">;
-  readonly #all: Map<bigint, Follower> = new Map();
+  readonly #all: Map<bigint, Subscriber> = new Map();
   #notice: BackupNotice = {};
 
   constructor(context: Pick<ServiceContext, "sessions" | "roster" | "clock">) {
@@ -32,9 +32,9 @@ export class Followers {
 
   /** @param known - The notice that the member has. Another one reaches it before the answer to its request. */
   add(rid: bigint, known: BackupNotice): void {
-    const follower = this.#all.getOrInsert(rid, { told: new Uint8Array(), isLeaving: false });
-    follower.told = BackupNotice.encode(known);
-    this.#tell(rid, follower);
+    const subscriber = this.#all.getOrInsert(rid, { told: new Uint8Array(), isLeaving: false });
+    subscriber.told = BackupNotice.encode(known);
+    this.#tell(rid, subscriber);
   }
 
   remove(rid: bigint): void {
@@ -44,8 +44,8 @@ export class Followers {
   }
 
   setLeaving(rid: bigint, isLeaving: boolean): void {
-    const follower = this.#all.get(rid);
-    if (follower !== undefined) follower.isLeaving = isLeaving;
+    const subscriber = this.#all.get(rid);
+    if (subscriber !== undefined) subscriber.isLeaving = isLeaving;
   }
 
   /** True while a program may still write. */
@@ -60,10 +60,10 @@ export class Followers {
 
   announce(change: BackupNotice): void {
     this.#notice = { ...this.#notice, ...change };
-    for (const [rid, follower] of this.#all) this.#tell(rid, follower);
+    for (const [rid, subscriber] of this.#all) this.#tell(rid, subscriber);
   }
 
-  /** Resolves when all present followers have obeyed. */
+  /** Resolves when all present subscribers have obeyed. */
   obeyed(): Promise<unknown> {
     return Promise.all([...this.#all.values()].flatMap(({ answer }) => answer?.promise ?? []));
   }
@@ -73,19 +73,19 @@ export class Followers {
     this.#all.clear();
   }
 
-  #tell(rid: bigint, follower: Follower): void {
+  #tell(rid: bigint, subscriber: Subscriber): void {
     const [{ sessions, roster, clock }, body] = [this.#context, BackupNotice.encode(this.#notice)];
-    if (equalBytes(body, follower.told)) return;
-    follower.told = body;
-    follower.answer ??= Promise.withResolvers();
-    follower.cancelRetry?.();
+    if (equalBytes(body, subscriber.told)) return;
+    subscriber.told = body;
+    subscriber.answer ??= Promise.withResolvers();
+    subscriber.cancelRetry?.();
     if (this.isAwaited(rid)) roster.want(rid);
     const send = (): void =>
       void sessions.call(rid, BackupCommand.notice, body, (refusal) => {
-        if (follower.told !== body || this.#all.get(rid) !== follower) return;
-        if (refusal !== 0) return void (follower.cancelRetry = clock.at(clock.now() + TELL_AGAIN_MS, send));
-        follower.answer?.resolve();
-        follower.answer = undefined;
+        if (subscriber.told !== body || this.#all.get(rid) !== subscriber) return;
+        if (refusal !== 0) return void (subscriber.cancelRetry = clock.at(clock.now() + TELL_AGAIN_MS, send));
+        subscriber.answer?.resolve();
+        subscriber.answer = undefined;
       });
     send();
   }
