@@ -1,8 +1,8 @@
 # pnpm stays at 10. Version 12.32 refuses `workspace:*` for a name and version that two projects have, and the root must be holdfast, like apps/node, for installations from a git URL.
 packages: [packages/*, apps/*, tooling/*, examples]
 engineStrict: true
-# better-sqlite3 brings its binaries. The script of protobufjs checks a version only.
-ignoredBuiltDependencies: [better-sqlite3, protobufjs]
+# better-sqlite3 brings its binaries.
+ignoredBuiltDependencies: [better-sqlite3]
 # The tools of tooling/dev, for scripts and editors. The root does not name them: npm would install them for whoever installs Holdfast from a git URL.
 publicHoistPattern:
   [
@@ -35,7 +35,6 @@ catalog:
   "@exodus/bytes": 1.16.0
   "@fastify/cookie": 11.1.6
   "@fastify/session": 11.2.2
-  "@grpc/grpc-js": 1.14.7
   "@keyv/test-suite": 2.1.2
   "@msgpack/msgpack": 3.1.6
   "@opentelemetry/api": 1.10.0
@@ -46,8 +45,6 @@ catalog:
   "@types/express": 5.0.6
   "@types/express-session": 1.19.0
   "@types/node": 26.6.13
-  "@types/pg": 8.23.1
-  "@types/ws": 8.18.2
   "@vitest/coverage-v8": 5.1.2
   abstract-level: 3.1.1
   aedes-persistence-level: 9.2.0
@@ -75,7 +72,6 @@ catalog:
   ioredis: 6.2.0
   lmdb: 3.5.12
   mrmime: 2.0.1
-  pg: 8.23.1
   pino: 10.4.0
   playwright-core: 1.66.1
   # Vitest brings the same one.
@@ -92,6 +88,5 @@ catalog:
   valibot: 1.6.0
   verdaccio: 6.10.4
   vitest: 5.1.2
-  ws: 8.23.4
   yaml: 2.9.1
   zod: 4.7.4

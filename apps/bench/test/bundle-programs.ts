@@ -26,7 +26,7 @@ export async function bundlePrograms(packages: string | undefined): Promise<() =
   await build({
     input: Object.fromEntries(programs.map((name) => [name, join(PACKAGE, "dist", `${name}.js`)])),
     // These have native parts, or would take longer to bundle than to load.
-    external: ["bullmq", "classic-level", "lmdb", "pg", /^@aws-sdk\//],
+    external: ["bullmq", "classic-level", "lmdb", /^@aws-sdk\//],
     platform: "node",
     plugins: packages === undefined ? [] : [installedIn(packages)],
     output: { dir: folder, comments: false },

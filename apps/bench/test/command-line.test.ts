@@ -9,7 +9,7 @@ import {
   USAGE,
 } from "../src/index.ts";
 
-const MACHINE = { node: "v20.19.0", cpu: "2 × a processor", date: "2026-01-02T03:04:05.000Z" };
+const MACHINE = { node: "v26.1.0", cpu: "2 × a processor", date: "2026-01-02T03:04:05.000Z" };
 
 const ROWS: readonly Row[] = [
   {
@@ -29,10 +29,10 @@ const ROWS: readonly Row[] = [
 test.each([
   { words: [], complaint: "no suite is named" },
   { words: ["nonsense"], complaint: 'there is no suite "nonsense"' },
-  { words: ["items", "locks"], complaint: "one suite at a time, or all" },
+  { words: ["level", "queue"], complaint: "one suite at a time, or all" },
   { words: ["large", "--count", "many"], complaint: "--count takes a number of items" },
-  { words: ["items", "--count", "100"], complaint: "belong to the suite large" },
-  { words: ["items", "--seconds", "3"], complaint: "belong to the suite mixes" },
+  { words: ["level", "--count", "100"], complaint: "belong to the suite large" },
+  { words: ["level", "--seconds", "3"], complaint: "belong to the suite mixes" },
   { words: ["mixes", "--mix", "96-4"], complaint: "--mix takes one of gets, 99-1" },
   { words: ["mixes", "--age", "old"], complaint: "--age takes young or warm" },
   { words: ["mixes", "--store", "redis"], complaint: "--store takes one of holdfast" },
@@ -42,8 +42,8 @@ test.each([
   { words: ["mixes", "--processes", "128"], complaint: "--processes takes a number" },
   { words: ["shop", "--datasets", "6"], complaint: "--datasets takes a multiple of 4" },
   { words: ["shop", "--checkout", "no-such-clone"], complaint: "--checkout takes a clone" },
-  { words: ["items", "--datasets", "8"], complaint: "belong to the suite shop" },
-  { words: ["items", "--quack"], complaint: "--quack" },
+  { words: ["level", "--datasets", "8"], complaint: "belong to the suite shop" },
+  { words: ["level", "--quack"], complaint: "--quack" },
 ])("$words ends with exit code 2 and the list of suites", async ({ words, complaint }) => {
   const [said, complained]: [string[], string[]] = [[], []];
 
@@ -59,8 +59,8 @@ test.each([
 });
 
 test("a suite may be named, shortened and written to a file", () => {
-  expect(parseRequest(["items", "--quick", "--json", "rows.json"])).toEqual({
-    suites: ["items"],
+  expect(parseRequest(["level", "--quick", "--json", "rows.json"])).toEqual({
+    suites: ["level"],
     isQuick: true,
     jsonFile: "rows.json",
   });
@@ -83,9 +83,9 @@ test("the table is aligned and shows the ratio, and a dash where there is nothin
 });
 
 test("the JSON has every row with the machine and the date it was measured on", () => {
-  const report: unknown = JSON.parse(reportOf([{ suite: "locks", rows: ROWS }], MACHINE, true));
+  const report: unknown = JSON.parse(reportOf([{ suite: "queue", rows: ROWS }], MACHINE, true));
 
-  expect(report).toEqual({ ...MACHINE, isQuick: true, suites: [{ suite: "locks", rows: ROWS }] });
+  expect(report).toEqual({ ...MACHINE, isQuick: true, suites: [{ suite: "queue", rows: ROWS }] });
 });
 
 test("the rates of each second follow the table, with their mean", () => {

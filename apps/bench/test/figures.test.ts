@@ -8,24 +8,19 @@ test("the pages and the chart show the stored results, as npm run figures writes
 });
 
 test("a table that was edited by hand is replaced by the chosen rows, and the text around it stays", () => {
-  const page = withFigures("above\n<!-- figures: light median put -->\n| edited |\n<!-- end -->\nbelow");
+  const page = withFigures("above\n<!-- figures: shop 90th -->\n| edited |\n<!-- end -->\nbelow");
 
-  expect(page).toMatch(/^above\n.*`npm run bench -- light.*median put \| [\d.]+ ms \| SQLite .*\nbelow$/s);
-  expect(page).not.toMatch(/edited|median get/);
+  expect(page).toMatch(
+    /^above\n.*`npm run bench -- shop.*90th percentile \| [\d.]+ ms \| SQLite .*\nbelow$/s,
+  );
+  expect(page).not.toMatch(/edited|99th/);
 });
 
 test("a table whose rows the bench no longer has is refused, not left empty", () => {
-  expect(() => withFigures("<!-- figures: light ^gone -->\n<!-- end -->")).toThrow("has no row");
+  expect(() => withFigures("<!-- figures: shop ^gone -->\n<!-- end -->")).toThrow("has no row");
 });
 
 test("the README takes no figure from a single round", () => {
-  expect(withFigures("<!-- figures: mixes ^rate, warm: only gets -->\n<!-- end -->")).toContain("× | 1 |");
-  expect(() => headlineOf("mixes", "rate, warm: only gets")).toThrow("of 3 rounds or more");
-});
-
-test("a bar in the name of a row does not split its cell", () => {
-  const lines = withFigures("<!-- figures: replication -->\n<!-- end -->").match(/^\|.*/gm) ?? [];
-
-  expect(lines.join("\n")).toContain(String.raw`send \| receive`);
-  expect(new Set(lines.map((line) => line.match(/(?<!\\)\|/g)?.length))).toEqual(new Set([6]));
+  expect(withFigures("<!-- figures: release ^peak memory: three -->\n<!-- end -->")).toContain("× | 1 |");
+  expect(() => headlineOf("release", "peak memory: three new indexes")).toThrow("of 3 rounds or more");
 });

@@ -31,7 +31,7 @@ const durations = openMessage<Durations>("Durations", {
 
 const tally = openMessage<Tally>("Tally", { cachedReadsCount: uint53, ...byCallKind(() => durations) });
 
-/** The bytes that were written to the device for one cause (docs/reference/metrics.md). */
+/** The bytes that were written to the device for one cause (docs/internals/rare-cases/operating.md). */
 export interface WrittenBytes {
   readonly cause: string;
   readonly sizeBytes: number;

@@ -31,7 +31,7 @@ const RULES: readonly (readonly [string, tidy.Rule])[] = [
   ["every page that a message or a comment names is there", tidy.namedPages],
   ["every error code is in docs/reference/errors.md", tidy.errorCodes],
   ["every log event is in docs/reference/logs.md", tidy.logEvents],
-  ["every command and option is in docs/reference/command-line.md", tidy.commandLine],
+  ["every command is in docs/reference/command-line.md", tidy.commandLine],
 ];
 
 describe("the repository", () => {

@@ -339,15 +339,14 @@ describe("catalogues", () => {
     ]);
   });
 
-  test("a command or an option that the page lacks is found", () => {
+  test("a command that the page lacks is found", () => {
     const tree = {
-      "apps/node/src/cli/program.ts":
-        'p.command("mkfs").option("--size <size>", "x").option("--label <label>");',
-      "docs/reference/command-line.md": "`holdfast mkfs URL [--size SIZE]`: --labels\n",
+      "apps/node/src/cli/program.ts": 'p.command("mkfs").option("--size <size>", "x"); p.command("grow");',
+      "docs/reference/command-line.md": "`holdfast mkfs URL `, `holdfast growth`\n",
     };
 
     expect(found(tidy.commandLine, tree)).toEqual([
-      "apps/node/src/cli/program.ts:1: --label is not in docs/reference/command-line.md",
+      "apps/node/src/cli/program.ts:1: grow is not in docs/reference/command-line.md",
     ]);
   });
 });

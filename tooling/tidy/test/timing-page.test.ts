@@ -1,14 +1,16 @@
 /*
- * docs/hosts/timing.md lists the default times; here it is held to them.
+ * The manual lists the default times that operators change, and the internals list the others. Here both are held to them.
  */
 import { readFileSync } from "node:fs";
 import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
 import { expect, test } from "vitest";
 import { REPOSITORY_ROOT } from "../src/index.ts";
 
-const page = readFileSync(new URL("docs/hosts/timing.md", REPOSITORY_ROOT), "utf8");
+const page = ["docs/hosts/timing.md", "docs/internals/rare-cases/hosts.md"]
+  .map((path) => readFileSync(new URL(path, REPOSITORY_ROOT), "utf8"))
+  .join("");
 
-test("docs/hosts/timing.md lists every time with its default", () => {
+test("the pages list every time with its default", () => {
   const rows = [...page.matchAll(/^\| `([\w.]+)` \| (\d+) \|/gm)].map(([, name = "", value]) => [
     name,
     Number(value),

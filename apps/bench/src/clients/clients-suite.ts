@@ -10,7 +10,7 @@ import { connect, makeVolume, type RemoteDataset, type RemoteVolume } from "hold
 import { type Row, rowOf } from "../contest.ts";
 import { type Program, startProgram } from "../programs.ts";
 import { withDirectory } from "../scratch.ts";
-import type { Memory } from "../sessions/idle-costs.ts";
+import type { Memory } from "./idle-costs.ts";
 import { pace, percentile, saturate } from "./loads.ts";
 import { HABITS, type Meeting } from "./orders.ts";
 

@@ -1,7 +1,7 @@
 /* The member that all clients use: `member-process URL`. It says its address and their keys. */
 import { makeClientKey, openVolume } from "holdfast";
 import { parentGone, say } from "../parent.ts";
-import { tellIdleCosts } from "../sessions/idle-costs.ts";
+import { tellIdleCosts } from "./idle-costs.ts";
 import { ITEMS_COUNT, type Meeting } from "./orders.ts";
 
 const [url = ""] = process.argv.slice(2);

@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { pathToFileURL } from "node:url";
-import type { Side } from "../collections/stores.ts";
+import type { Side } from "../side.ts";
 import { parentGone, say } from "../parent.ts";
 import { processorUs } from "../processor-time.ts";
 import { openHoldfast } from "./holdfast-store.ts";

@@ -4,7 +4,7 @@
  * Each store and size has a new process in each round.
  */
 import { installPackage, moduleBeside, sqliteModule } from "@holdfast/real-faults";
-import type { Side } from "../collections/stores.ts";
+import type { Side } from "../side.ts";
 import { type Row, rowOf } from "../contest.ts";
 import { startProgram } from "../programs.ts";
 import { withDirectory } from "../scratch.ts";

@@ -4,11 +4,15 @@ import { figureOf, HEADLINE_ROUNDS_MIN, headlineOf, productOf, resultOf, RUNS } 
 
 /** The rows of the README: those by which a newcomer chooses a store. */
 const HEADLINES: readonly (readonly [title: string, run: string, row: string])[] = [
+  ["durable puts of four processes, 8 at a time each", "usual", "rate, young: only puts"],
+  ["the same, warm", "usual", "rate, warm: only puts"],
+  ["transactions of four warm processes", "usual", "rate, warm: transactions over two keys"],
+  ["the slowest of these transactions", "usual", "worst call, warm: transactions over two keys"],
+  ["sums by month over 10,000 invoices", "reports", "sums by month, with include"],
   ["shop: the median request", "shop", "median wait of a request"],
   ["shop: the 90th percentile", "shop", "90th percentile"],
   ["shop: processor time of a request", "shop", "processor time of a request"],
   ["shop: memory of all processes", "shop", "memory of all processes"],
-  ["the slowest transaction under full load", "usual", "worst call, warm: transactions over two keys"],
   ["one worker, one job at a time", "queue", "300 waiting, 1 × concurrency 1"],
   ["four workers, 16 jobs each", "queue", "300 waiting, 4 × concurrency 16"],
   ["from the start of Node.js to the first write", "open", "existing folder: start to first put"],
@@ -45,7 +49,5 @@ function cellsOf(title: string, { ours, unit, peers }: Row): readonly string[] {
 }
 
 function markdownOf(heads: readonly string[], lines: readonly (readonly string[])[]): string {
-  return [heads, heads.map(() => "---"), ...lines]
-    .map((cells) => `| ${cells.map((cell) => cell.replaceAll("|", String.raw`\|`)).join(" | ")} |`)
-    .join("\n");
+  return [heads, heads.map(() => "---"), ...lines].map((cells) => `| ${cells.join(" | ")} |`).join("\n");
 }

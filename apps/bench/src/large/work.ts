@@ -1,7 +1,11 @@
 /*
  * The items of the large suite, which are made one batch at a time, and the orders that its processes take.
  */
-import type { Item } from "../items/workload.ts";
+
+export interface Item {
+  readonly key: Buffer;
+  readonly value: Buffer;
+}
 
 /** A prime above every count of items: multiplying by it shuffles the numbers below the count. */
 const SHUFFLING_PRIME = 2_654_435_761n;

@@ -1,5 +1,5 @@
 /*
- * Measures the table of memory in docs/reference/space.md: the peak of processes that load one folder under a limit. It needs root
+ * Guards what docs/reference/space.md promises of memory, by the peak of processes that load one folder under a limit. It needs root
  * and the memory controller of Linux, and fails if a process is killed. An argument names a built clone to measure.
  */
 import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from "node:fs";

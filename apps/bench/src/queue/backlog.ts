@@ -1,7 +1,7 @@
 /* A filled queue, and the rate at which processes work on it. A figure counts only if as many jobs wait afterwards as before. */
 import type { Database } from "holdfast";
 import type { Program } from "../programs.ts";
-import { DATA, MEMORY_QUESTION, type Order, type Outcome } from "./orders.ts";
+import { DATA, type Order, type Outcome } from "./orders.ts";
 
 /** Jobs that are added at once while a queue is filled. */
 const FILL_COUNT = 1000;
@@ -45,11 +45,6 @@ async function work(backlog: Backlog, { children, ...how }: Crew): Promise<Outco
     firstMs: Math.min(...outcomes.map(({ firstMs }) => firstMs)),
     lastMs: Math.max(...outcomes.map(({ lastMs }) => lastMs)),
   };
-}
-
-/** The resident MiB of a process. */
-export async function memoryOf(child: Program): Promise<number> {
-  return Number(await child.ask(MEMORY_QUESTION)) / 2 ** 20;
 }
 
 /** Jobs a second. */

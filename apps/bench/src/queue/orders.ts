@@ -30,6 +30,3 @@ export const KEPT_COUNT = 1000;
 
 /** In place of an order: closes the worker that has no duration. */
 export const CLOSE_ORDER = "close";
-
-/** In place of an order: asks for the resident bytes of the process. */
-export const MEMORY_QUESTION = "memory";

@@ -6,7 +6,7 @@ import { Queue, Worker } from "bullmq";
 import { open } from "holdfast";
 import { parentGone, say } from "../parent.ts";
 import { OUTBOX_ORDER, storeOrders } from "./outbox.ts";
-import { CLOSE_ORDER, DATA, MEMORY_QUESTION, type Order, type Outcome } from "./orders.ts";
+import { CLOSE_ORDER, DATA, type Order, type Outcome } from "./orders.ts";
 
 /** Starts a worker, and resolves with the function that closes it. Without `onJob`, its jobs only return their data. */
 type Start = (order: Order, onJob?: () => void) => Promise<() => Promise<void>>;
@@ -42,8 +42,7 @@ for (let index = 0; index < Number(idleCount); index += 1)
   (await db.queue(`idle-${index}`)).work(() => fail("an idle queue had a job"), { onError: fail });
 let closeWorker = (): Promise<void> => fail("no worker is open");
 process.on("message", (line: string) => {
-  if (line === MEMORY_QUESTION) say(String(process.memoryUsage.rss()));
-  else if (line === CLOSE_ORDER) closeWorker().then(() => say("closed"), fail);
+  if (line === CLOSE_ORDER) closeWorker().then(() => say("closed"), fail);
   else if (line.startsWith(OUTBOX_ORDER))
     storeOrders(db, JSON.parse(line.slice(OUTBOX_ORDER.length))).then(say, fail);
   else obey(JSON.parse(line) as Order).then(say, fail);

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type * as Holdfast from "holdfast";
-import type { Side } from "../collections/stores.ts";
+import type { Side } from "../side.ts";
 import { parentGone, say } from "../parent.ts";
 import { peakBytes } from "../peak-memory.ts";
 import { processorUs } from "../processor-time.ts";

@@ -6,7 +6,7 @@
 import { mkdtemp } from "node:fs/promises";
 import { join } from "node:path";
 import { installPackage, moduleBeside, sqliteModule } from "@holdfast/real-faults";
-import type { Side } from "../collections/stores.ts";
+import type { Side } from "../side.ts";
 import { type Row, rowOf } from "../contest.ts";
 import { startProgram } from "../programs.ts";
 import { withDirectory } from "../scratch.ts";

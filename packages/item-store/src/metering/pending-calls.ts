@@ -11,7 +11,7 @@ import { CommitQueueFullError, TransactionTooLargeError } from "../errors/store-
 /** The heap that a weight of 1 stands for. */
 export const WEIGHT_BYTES: number = 2 * KIB;
 
-/** The weights that docs/reference/space.md states. */
+/** The weights that docs/internals/rare-cases/operating.md states. */
 export const WEIGHTS: Readonly<Record<"change" | "key" | "character" | "light" | "usual" | "heavy", number>> =
   {
     /** A put or a deletion that shares its commit, or a further change of a batch. */

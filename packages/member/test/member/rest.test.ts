@@ -13,7 +13,7 @@ import { CALM_MS, RestingWorld } from "../world/resting-world.ts";
 
 const { quorum, recoveryMs, memberTimeoutMs, session } = DEFAULT_MEMBER_TIMING;
 
-/** The wait for a paused server in docs/hosts/timing.md. */
+/** The wait for a paused server: the time-out of the election, and the election itself. */
 const FAIL_OVER_MS = 600;
 
 type World = typeof RestingWorld;

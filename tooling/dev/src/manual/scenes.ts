@@ -78,7 +78,8 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       "[ 'alan 10', 'ada 9' ] 2",
       "email is taken by ada",
       "sum: { points: 19 }",
-      "400 900 [ 'ada' ] [ 'alan' ] urgent 2",
+      "400 900 [ 'ada' ] [ 'alan' ] page 2 of 2: 700 urgent 2",
+      "late ada@example.org billed 3",
       "2026-03 2 1300 2026-04 1 700 issued false found ada 1 b 1",
       "level 1",
     ],
@@ -188,13 +189,7 @@ kill $!`,
   "programs/level.md": { standIns: { "npm install classic-level": "npm ls classic-level" } },
   "programs/objects.md": { given: "seq 200000 > numbers", args: "./data numbers | cmp - numbers" },
   "programs/recipes.md": {
-    prints: [
-      "t8,t7,t5,t4 t2,t1 t8,t7",
-      "hello Ada 1 left 0",
-      "found [ 'b' ]",
-      "ada 2 15 erased 1 kept 1",
-      "ada,alan,grace",
-    ],
+    prints: ["t8,t7,t5,t4 t2,t1 t8,t7", "left 0", "found [ 'b' ]", "erased 1 kept 1"],
   },
   "programs/scripts.md": {
     given: `${VOLUME}\nln -s /bin/true report.sh\nholdfast run volume.hf &`,
@@ -221,9 +216,6 @@ holdfast run volume.hf --json >member.json 2>member.log &
 until [ -s member.json ]; do sleep 0.05; done
 node -p 'require("./member.json").socket')"`,
     },
-  },
-  "reference/queries.md": {
-    prints: ["draft,a,b null 1 0 2026-03 1 900 2026-04 1 400", "index: 'issued'", "readsRecords: false"],
   },
   "reference/queues.md": {
     given: `node --input-type=module -e 'const db = await (await import("holdfast")).open("./data");

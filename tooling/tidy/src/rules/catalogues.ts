@@ -1,18 +1,19 @@
 /*
- * Pages that list what operators meet are complete: every error code, every log event, every command and option.
+ * Pages that list what operators meet are complete: every error code, every log event, every command.
  */
 import { type Finding, lineAt, type SourceFile, withoutComments } from "../tree.ts";
 
 const ERRORS_PAGE = "docs/reference/errors.md";
+const PROTOCOL_ERRORS_PAGE = "docs/internals/errors.md";
 const LOGS_PAGE = "docs/reference/logs.md";
 const TRACES_PAGE = "docs/internals/log-events.md";
 const COMMANDS_PAGE = "docs/reference/command-line.md";
 const COMMANDS_SOURCE = "apps/node/src/cli/program.ts";
 
-/** Every error code in the sources has its row in docs/reference/errors.md, and no row outlives its code. */
+/** Every error code in the sources has its row in docs/reference/errors.md, or among those of the protocols, and no row outlives its code. */
 export function errorCodes(files: readonly SourceFile[]): readonly Finding[] {
   return listed(files, {
-    pages: [ERRORS_PAGE],
+    pages: [ERRORS_PAGE, PROTOCOL_ERRORS_PAGE],
     row: /^\| `(ERR_HOLDFAST_[A-Z0-9_]+)` \|/gm,
     source: /"(ERR_HOLDFAST_[A-Z0-9_]*[A-Z0-9])"/g,
   });
@@ -27,20 +28,20 @@ export function logEvents(files: readonly SourceFile[]): readonly Finding[] {
   });
 }
 
-/** Every command and option stands in docs/reference/command-line.md. */
+/** Every command stands in docs/reference/command-line.md. Its options are left to `--help`. */
 export function commandLine(files: readonly SourceFile[]): readonly Finding[] {
   const page = files.find(({ path }) => path === COMMANDS_PAGE)?.text ?? "";
   const source = withoutComments(files.find(({ path }) => path === COMMANDS_SOURCE)?.text ?? "");
-  return [...source.matchAll(/(?:\.(?:command|option)\(|new Option\()\s*"([a-z]+|--[a-z-]+)[^"]*"/g)].flatMap(
-    ({ index, 1: name = "" }) => {
-      const usage = name.startsWith("--")
-        ? `(?<![\\w-])${name}(?![\\w-])`
-        : `holdfast (?:[a-z]+ )?${name}\\b`;
-      if (new RegExp(usage).test(page)) return [];
-      return [
-        { path: COMMANDS_SOURCE, line: lineAt(source, index), message: `${name} is not in ${COMMANDS_PAGE}` },
-      ];
-    },
+  return [...source.matchAll(/\.command\(\s*"([a-z]+)[^"]*"/g)].flatMap(({ index, 1: name = "" }) =>
+    new RegExp(`holdfast (?:[a-z]+ )?${name}\\b`).test(page)
+      ? []
+      : [
+          {
+            path: COMMANDS_SOURCE,
+            line: lineAt(source, index),
+            message: `${name} is not in ${COMMANDS_PAGE}`,
+          },
+        ],
   );
 }
 
