@@ -2728,9 +2728,6 @@ importers:
       '@holdfast/item-store':
         specifier: workspace:*
         version: link:../../packages/item-store
-      '@holdfast/level':
-        specifier: workspace:*
-        version: link:../../packages/level
       '@holdfast/memory-ports':
         specifier: workspace:*
         version: link:../memory-ports

@@ -1,10 +1,7 @@
 export { sqliteModule } from "./sqlite-module.ts";
-export { contend, type ContendOptions } from "./contend/contend.ts";
 export { Judge, type Verdict } from "./contend/judge.ts";
 export { readNotes, writeNote } from "./contend/notes.ts";
 export { Crew, CrewMember, nameOfOwn, type Place, placeOnLoopback, sharedNow } from "./crew.ts";
-export { type FetcherKillsOptions, type FetcherKillsVerdict, killFetchers } from "./filling/kill-fetchers.ts";
-export type { Gaps, Kills } from "./filling/kill-times.ts";
 export { installPackage, moduleBeside } from "./install-package.ts";
 export { JobJudge, type JobNote, type JobVerdict } from "./jobs/job-judge.ts";
 export { OutcomeJudge, type OutcomeNote } from "./jobs/outcome-judge.ts";

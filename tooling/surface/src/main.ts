@@ -1,12 +1,18 @@
-/* `npm run surface`: adds the new names of the entries `/stable` to their record, and refuses a change of the others. */
-import { writeFileSync } from "node:fs";
+/*
+ * `npm run surface`: writes the record of the entries `/stable`. Other packages import these within a range of versions, so a line of the
+ * record changes or goes only with `-- --compatible`, by which a person confirms that the released packages still work.
+ */
+import { readFileSync, writeFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { brokenTypes } from "./compare-types.ts";
-import { recordTypes } from "./declarations.ts";
-import { STABLE_RECORD, stableEntries } from "./published.ts";
+import { parseArgs } from "node:util";
+import { lostLines, stableRecordOf } from "./stable-record.ts";
+import { STABLE_RECORD } from "./published.ts";
 
-const entries = stableEntries(fileURLToPath(new URL("../../../", import.meta.url)));
-const broken = brokenTypes(STABLE_RECORD, entries);
-if (broken.length > 0) throw new Error(`the entries /stable may only grow:\n${broken.join("\n")}`);
-const header = "// The types of the entries /stable. Made by `npm run surface`.";
-writeFileSync(STABLE_RECORD, `${header}\n${recordTypes(entries)}\n`);
+const { values } = parseArgs({ options: { compatible: { type: "boolean" } } });
+const today = stableRecordOf(fileURLToPath(new URL("../../../", import.meta.url)));
+const lost = lostLines(readFileSync(STABLE_RECORD, "utf8"), today);
+if (lost.length > 0 && values.compatible !== true)
+  throw new Error(
+    `these lines of the record have changed or gone; if the released packages still work, pass -- --compatible:\n${lost.join("\n")}`,
+  );
+writeFileSync(STABLE_RECORD, today);

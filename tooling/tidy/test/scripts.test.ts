@@ -57,10 +57,10 @@ test.each(["kils", "constructor"])("soak lists the runs and fails for the unknow
 });
 
 test("soak describes one run for --help, and does not start it", () => {
-  const { status, stdout } = soak("partition", "--help");
+  const { status, stdout } = soak("power", "--help");
 
   expect(status).toBe(0);
-  expect(stdout).toMatch(/^partition\n {2}.+\n {2}Needs: nbdkit.+\n {2}Takes: .+\n {2}Options: .+\n$/);
+  expect(stdout).toMatch(/^power\n(?: {2}.+\n)+ {2}Needs: root.+\n {2}Takes: .+\n {2}Options: .+\n$/);
 });
 
 function soak(...args: readonly string[]) {

@@ -122,7 +122,7 @@ grep 'event: position' events`,
     },
   },
   "guide/web-apps.md": {
-    // One worker without pm2, which npm run soak -- pm2 tries. It ends on the signal of a reload.
+    // One worker without pm2. It ends on the signal of a reload.
     standIns: {
       "SECRET } = process.env": 'SECRET = "change-me" } = process.env',
       "npm install express express-session express-rate-limit keyv pm2":

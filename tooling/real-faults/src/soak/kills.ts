@@ -64,8 +64,8 @@ if (durability !== undefined && !values.any) throw new RangeError("--folder need
 const label = durability === undefined ? "kills" : FOLDER_LABEL;
 process.exitCode = await runSoak({ label, sizeMib: 1024 }, values.any ? killAny : killServers);
 
-async function killAny({ url, verdict }: Soak): Promise<void> {
-  const result = await killLoop(url, {
+async function killAny(soak: Soak): Promise<void> {
+  const result = await killLoop(soak.url, {
     durability,
     rounds: Number.POSITIVE_INFINITY,
     killsPerRound: KILLS_PER_ROUND,
@@ -74,7 +74,7 @@ async function killAny({ url, verdict }: Soak): Promise<void> {
     signal: AbortSignal.timeout(minutes * 60_000),
     onRound: sayRound,
   });
-  verdict.add(result.contradictions);
+  soak.report(result.contradictions);
 }
 
 function sayRound(result: KillLoopResult): void {
@@ -98,7 +98,7 @@ async function killServers(soak: Soak): Promise<void> {
       console.log(
         `run ${run}: ${result.acknowledged} acknowledged, ${result.lost.length} lost, next acknowledged write ${result.cachedMs.toFixed(0)} ms (cached lock), ${result.sharedMs.toFixed(0)} ms (lock handed over by the new server)`,
       );
-    soak.verdict.add(result.lost);
+    soak.report(result.lost);
     members = [...survivors, await soak.startMember(`member-${run + 3}`)];
   }
   report(results);

@@ -1,6 +1,6 @@
 /* What each key may hold: the value that was acknowledged last, or one whose write was cut off since. `undefined` is no item. */
 import { hasCode } from "@holdfast/environment/internal";
-import type { Access, Volume } from "holdfast";
+import type { Access } from "holdfast";
 
 type Value = string | undefined;
 
@@ -23,28 +23,10 @@ export class Written {
     this.#possible.set(key, [...(this.#possible.get(key) ?? [undefined]), value]);
   }
 
-  hasAcknowledgedValue(key: string): boolean {
-    return this.#possible.get(key)?.[0] !== undefined;
-  }
-
-  /** Gets each written key. */
-  async readFrom(volume: Volume): Promise<Found> {
-    const main = (await volume.dataset()).as("text");
-    const found = new Map<string, Value>();
-    for (const key of this.#possible.keys()) found.set(key, await main.get(key));
-    return found;
-  }
-
   lostIn(found: Found): readonly string[] {
     return [...this.#possible]
       .filter(([key, values]) => !values.includes(found.get(key)))
       .map(([key, values]) => `${key} is ${brief(found.get(key))}, not ${values.map(brief).join(" or ")}`);
-  }
-
-  straysIn(found: Found): readonly string[] {
-    return [...found.keys()]
-      .filter((key) => !this.#possible.has(key))
-      .map((key) => `${key} was never written`);
   }
 }
 
