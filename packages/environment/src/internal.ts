@@ -18,6 +18,7 @@ export * from "./concurrency/semaphore.ts";
 export * from "./concurrency/signal-within.ts";
 export * from "./concurrency/waiting.ts";
 export * from "./errors/device-fenced.ts";
+export * from "./errors/error-class.ts";
 export * from "./errors/holdfast-error.ts";
 export * from "./errors/invalid-cursor.ts";
 export * from "./errors/invariant.ts";

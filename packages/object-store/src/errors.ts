@@ -1,23 +1,6 @@
-import { type ErrorCategory, HoldfastError } from "@holdfast/environment";
+import { errorClass, type ErrorClass, type ErrorOf, HoldfastError } from "@holdfast/environment/internal";
 
-/** Codes of {@link ObjectError}. */
-export type ObjectErrorCode =
-  | "ERR_HOLDFAST_OBJECT_UNKNOWN"
-  | "ERR_HOLDFAST_OBJECT_EXISTS"
-  | "ERR_HOLDFAST_OBJECT_VERSION"
-  | "ERR_HOLDFAST_OBJECT_GONE"
-  | "ERR_HOLDFAST_OBJECT_CLOSED"
-  | "ERR_HOLDFAST_OBJECT_SIZE"
-  | "ERR_HOLDFAST_OBJECT_DIGEST"
-  | "ERR_HOLDFAST_OBJECT_LIMIT"
-  | "ERR_HOLDFAST_OBJECT_STORE_UNKNOWN"
-  | "ERR_HOLDFAST_OBJECT_STORE_KIND"
-  | "ERR_HOLDFAST_OBJECT_STORE_FULL";
-
-/** A store, or an object in it. */
-export type ObjectPlace = { readonly store: string; readonly name?: string };
-
-const CATEGORIES: Readonly<Record<ObjectErrorCode, ErrorCategory>> = {
+const CATEGORIES = {
   ERR_HOLDFAST_OBJECT_UNKNOWN: "usage",
   ERR_HOLDFAST_OBJECT_EXISTS: "conflict",
   ERR_HOLDFAST_OBJECT_VERSION: "conflict",
@@ -29,7 +12,13 @@ const CATEGORIES: Readonly<Record<ObjectErrorCode, ErrorCategory>> = {
   ERR_HOLDFAST_OBJECT_STORE_UNKNOWN: "usage",
   ERR_HOLDFAST_OBJECT_STORE_KIND: "usage",
   ERR_HOLDFAST_OBJECT_STORE_FULL: "io",
-};
+} as const;
+
+/** Codes of {@link ObjectError}. */
+export type ObjectErrorCode = keyof typeof CATEGORIES;
+
+/** A store, or an object in it. */
+export type ObjectPlace = { readonly store: string; readonly name?: string };
 
 /** A call on an object or a store was refused, and changed nothing. */
 export class ObjectError extends HoldfastError<ObjectErrorCode, ObjectPlace> {
@@ -49,18 +38,12 @@ export type DamagedRange = Required<ObjectPlace> & {
 };
 
 /** A range of an object does not match its checksum. Other ranges stay readable. */
-export class ObjectDamagedError extends HoldfastError<"ERR_HOLDFAST_OBJECT_DAMAGED", DamagedRange> {
-  static override readonly name: string = "ObjectDamagedError";
-
-  constructor(range: DamagedRange) {
-    super(
-      "ERR_HOLDFAST_OBJECT_DAMAGED",
-      "corruption",
-      `${placeText(range)} is damaged from byte ${range.start} up to byte ${range.end} (block ${range.block} of the device)`,
-      range,
-    );
-  }
-}
+export interface ObjectDamagedError extends ErrorOf<"ERR_HOLDFAST_OBJECT_DAMAGED", DamagedRange> {}
+export const ObjectDamagedError: ErrorClass<ObjectDamagedError> = errorClass(
+  { name: "ObjectDamagedError", code: "ERR_HOLDFAST_OBJECT_DAMAGED", category: "corruption" },
+  (range) =>
+    `${placeText(range)} is damaged from byte ${range.start} up to byte ${range.end} (block ${range.block} of the device)`,
+);
 
 function placeText({ store, name }: ObjectPlace): string {
   if (name === undefined) return `object store ${JSON.stringify(store)}`;

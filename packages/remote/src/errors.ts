@@ -1,16 +1,14 @@
 /* The errors of calls on their way to a member. */
-import { type ErrorCategory, type Facts, HoldfastError } from "@holdfast/environment";
+import {
+  type ErrorCategory,
+  errorClass,
+  type ErrorClass,
+  type ErrorOf,
+  type Facts,
+  HoldfastError,
+} from "@holdfast/environment/internal";
 
-/** Codes of {@link ClientError}. */
-export type ClientErrorCode =
-  | "ERR_HOLDFAST_CLIENT_REFUSED"
-  | "ERR_HOLDFAST_CLIENT_DENIED"
-  | "ERR_HOLDFAST_CLIENT_LIMIT"
-  | "ERR_HOLDFAST_CLIENT_UNREACHABLE"
-  | "ERR_HOLDFAST_SCAN_INTERRUPTED"
-  | "ERR_HOLDFAST_OUTCOME_UNKNOWN";
-
-const CATEGORIES: Readonly<Record<ClientErrorCode, ErrorCategory>> = {
+const CATEGORIES = {
   ERR_HOLDFAST_CLIENT_REFUSED: "usage",
   ERR_HOLDFAST_CLIENT_DENIED: "usage",
   ERR_HOLDFAST_CLIENT_LIMIT: "retry",
@@ -18,7 +16,10 @@ const CATEGORIES: Readonly<Record<ClientErrorCode, ErrorCategory>> = {
   ERR_HOLDFAST_SCAN_INTERRUPTED: "retry",
   // This error's category is not "retry": the write may have taken effect, so a repeated increment might count twice.
   ERR_HOLDFAST_OUTCOME_UNKNOWN: "io",
-};
+} as const;
+
+/** Codes of {@link ClientError}. */
+export type ClientErrorCode = keyof typeof CATEGORIES;
 
 /** A call of a client without the disk failed in transit. The call had no effect, unless the code is `ERR_HOLDFAST_OUTCOME_UNKNOWN`. */
 export class ClientError extends HoldfastError<ClientErrorCode> {
@@ -101,15 +102,9 @@ export class RemoteError extends HoldfastError<string, Record<string, never>> {
 }
 
 /** The member went away before it answered. */
-export class MemberGoneError extends HoldfastError<"ERR_HOLDFAST_MEMBER_GONE", Record<string, never>> {
-  static override readonly name: string = "MemberGoneError";
-
-  constructor() {
-    super(
-      "ERR_HOLDFAST_MEMBER_GONE",
-      "retry",
-      "the local member ended before it answered: the last request may or may not have taken effect; try again",
-      {},
-    );
-  }
-}
+export interface MemberGoneError extends ErrorOf<"ERR_HOLDFAST_MEMBER_GONE"> {}
+export const MemberGoneError: ErrorClass<MemberGoneError> = errorClass(
+  { name: "MemberGoneError", code: "ERR_HOLDFAST_MEMBER_GONE", category: "retry" },
+  () =>
+    "the local member ended before it answered: the last request may or may not have taken effect; try again",
+);

@@ -217,7 +217,7 @@ test("a server that resigns records that it has left, and hangs up", async () =>
   await role.stop();
 
   expect([role.isEnded, stage.ended]).toEqual([true, []]);
-  expect(new ServerStoppedError(role.term).category).toBe("retry");
+  expect(new ServerStoppedError({ term: role.term }).category).toBe("retry");
   const next = await stage.world.elect(2n);
   expect(next.adopted.address).toBe("");
 });

@@ -1,28 +1,22 @@
-import { type ErrorCategory, HoldfastError } from "@holdfast/environment";
+import { HoldfastError } from "@holdfast/environment";
+
+const CATEGORIES = {
+  /** The bytes are damaged or incomplete. */
+  ERR_HOLDFAST_REPLICA_DAMAGED: "retry",
+  /** The stream has another format, or belongs to another step. */
+  ERR_HOLDFAST_REPLICA_FOREIGN: "protocol",
+  /** The volume changed while the transfer was running. */
+  ERR_HOLDFAST_REPLICA_INTERRUPTED: "retry",
+  /** The transfer needs an object store that its side was not given. */
+  ERR_HOLDFAST_REPLICA_STORE: "usage",
+  /** The target has no room. Merges or a pruning may be about to free space. */
+  ERR_HOLDFAST_REPLICA_FULL: "retry",
+  /** The dataset cannot take the stream until a person decides. */
+  ERR_HOLDFAST_REPLICA_CONFLICT: "conflict",
+} as const;
 
 /** Codes of {@link VolumeEndpointError}. */
-export type VolumeEndpointErrorCode =
-  /** The bytes are damaged or incomplete. */
-  | "ERR_HOLDFAST_REPLICA_DAMAGED"
-  /** The stream has another format, or belongs to another step. */
-  | "ERR_HOLDFAST_REPLICA_FOREIGN"
-  /** The volume changed while the transfer was running. */
-  | "ERR_HOLDFAST_REPLICA_INTERRUPTED"
-  /** The transfer needs an object store that its side was not given. */
-  | "ERR_HOLDFAST_REPLICA_STORE"
-  /** The target has no room. Merges or a pruning may be about to free space. */
-  | "ERR_HOLDFAST_REPLICA_FULL"
-  /** The dataset cannot take the stream until a person decides. */
-  | "ERR_HOLDFAST_REPLICA_CONFLICT";
-
-const CATEGORIES: Readonly<Record<VolumeEndpointErrorCode, ErrorCategory>> = {
-  ERR_HOLDFAST_REPLICA_DAMAGED: "retry",
-  ERR_HOLDFAST_REPLICA_FOREIGN: "protocol",
-  ERR_HOLDFAST_REPLICA_INTERRUPTED: "retry",
-  ERR_HOLDFAST_REPLICA_STORE: "usage",
-  ERR_HOLDFAST_REPLICA_FULL: "retry",
-  ERR_HOLDFAST_REPLICA_CONFLICT: "conflict",
-};
+export type VolumeEndpointErrorCode = keyof typeof CATEGORIES;
 
 /** A transfer between volumes did not take effect. */
 export class VolumeEndpointError extends HoldfastError<VolumeEndpointErrorCode> {

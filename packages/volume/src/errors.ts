@@ -1,4 +1,7 @@
 import {
+  errorClass,
+  type ErrorClass,
+  type ErrorOf,
   firstCause,
   hexId,
   HoldfastError,
@@ -11,37 +14,25 @@ import { otherBuild, RELEASE } from "./format-version.ts";
 import { fenceRemedy } from "./remedies.ts";
 
 /** This member was evicted while it was silent: its locks and blocks belong to others now. */
-export class EvictedError extends HoldfastError<"ERR_HOLDFAST_EVICTED", { readonly rid: bigint }> {
-  static override readonly name: string = "EvictedError";
-
-  constructor(rid: bigint, options?: ErrorOptions) {
-    super(
-      "ERR_HOLDFAST_EVICTED",
-      "fenced",
-      `member ${hexId(rid)} was evicted: a handle of open() joins again by itself; with openVolume(), calls that had not returned have an unknown outcome; open the volume again`,
-      { rid },
-      options,
-    );
-  }
-}
+export interface EvictedError extends ErrorOf<"ERR_HOLDFAST_EVICTED", { rid: bigint }> {}
+export const EvictedError: ErrorClass<EvictedError> = errorClass(
+  { name: "EvictedError", code: "ERR_HOLDFAST_EVICTED", category: "fenced" },
+  ({ rid }) =>
+    `member ${hexId(rid)} was evicted: a handle of open() joins again by itself; with openVolume(), calls that had not returned have an unknown outcome; open the volume again`,
+);
 
 /** The volume's server is alive, but its writes are not visible on the device of this process. */
-export class DeviceNotSharedError extends HoldfastError<
+export interface DeviceNotSharedError extends ErrorOf<
   "ERR_HOLDFAST_DEVICE_NOT_SHARED",
-  { readonly device: string; readonly address: string }
-> {
-  static override readonly name: string = "DeviceNotSharedError";
-
-  constructor(device: string, address: string) {
+  { device: string; address: string }
+> {}
+export const DeviceNotSharedError: ErrorClass<DeviceNotSharedError> = errorClass(
+  { name: "DeviceNotSharedError", code: "ERR_HOLDFAST_DEVICE_NOT_SHARED", category: "usage" },
+  ({ device, address }) => {
     const command = suggestedCommand(["holdfast", "run", pathOperand(withoutSecrets(device)), "--copy"]);
-    super(
-      "ERR_HOLDFAST_DEVICE_NOT_SHARED",
-      "usage",
-      `the server at ${address} is alive, but ${device} does not show what it writes. If both use one disk, a cache on one of the hosts hides the writes, and a second server would destroy data: turn that cache off. If this device is a copy, confirm that once with "${command}", or with the option isCopy`,
-      { device, address },
-    );
-  }
-}
+    return `the server at ${address} is alive, but ${device} does not show what it writes. If both use one disk, a cache on one of the hosts hides the writes, and a second server would destroy data: turn that cache off. If this device is a copy, confirm that once with "${command}", or with the option isCopy`;
+  },
+);
 
 /** This process did not become a member within its time limit. The attempt leaves nothing behind. */
 export class OpenTimeoutError extends HoldfastError<
@@ -63,13 +54,11 @@ export class OpenTimeoutError extends HoldfastError<
 }
 
 /** The volume was closed by this program. */
-export class ClosedError extends HoldfastError<"ERR_HOLDFAST_CLOSED", Record<string, never>> {
-  static override readonly name: string = "ClosedError";
-
-  constructor() {
-    super("ERR_HOLDFAST_CLOSED", "usage", "the volume is closed", {});
-  }
-}
+export interface ClosedError extends ErrorOf<"ERR_HOLDFAST_CLOSED"> {}
+export const ClosedError: ErrorClass<ClosedError> = errorClass(
+  { name: "ClosedError", code: "ERR_HOLDFAST_CLOSED", category: "usage" },
+  () => "the volume is closed",
+);
 
 /** The server permanently refused this member. */
 export class SessionRefusedError extends HoldfastError<
@@ -97,24 +86,17 @@ export class SessionRefusedError extends HoldfastError<
 }
 
 /** The server refused an operation. */
-export class OperationRefusedError extends HoldfastError<
+export interface OperationRefusedError extends ErrorOf<
   "ERR_HOLDFAST_OPERATION_REFUSED",
-  { readonly command: number; readonly refusal: number }
-> {
-  static override readonly name: string = "OperationRefusedError";
-
-  constructor(command: number, refusal: number, options?: ErrorOptions) {
-    super(
-      "ERR_HOLDFAST_OPERATION_REFUSED",
-      "protocol",
-      refusal === Refusal.tooManyMembers
-        ? `the volume has ${MEMBERS_MAX} members, or has used up its numbers for members: close it in another process, or connect as a client`
-        : `the server refused command ${command} with code ${refusal}`,
-      { command, refusal },
-      options,
-    );
-  }
-}
+  { command: number; refusal: number }
+> {}
+export const OperationRefusedError: ErrorClass<OperationRefusedError> = errorClass(
+  { name: "OperationRefusedError", code: "ERR_HOLDFAST_OPERATION_REFUSED", category: "protocol" },
+  ({ command, refusal }) =>
+    refusal === Refusal.tooManyMembers
+      ? `the volume has ${MEMBERS_MAX} members, or has used up its numbers for members: close it in another process, or connect as a client`
+      : `the server refused command ${command} with code ${refusal}`,
+);
 
 /** A server could not reach its own address, and has stepped down. */
 export class OwnAddressError extends HoldfastError<
@@ -136,37 +118,20 @@ export class OwnAddressError extends HoldfastError<
 }
 
 /** The volume has fewer voters than the requested number of votes. */
-export class TooFewVotersError extends HoldfastError<
-  "ERR_HOLDFAST_TOO_FEW_VOTERS",
-  { readonly votes: number }
-> {
-  static override readonly name: string = "TooFewVotersError";
-
-  constructor(votes: number, options?: ErrorOptions) {
-    super(
-      "ERR_HOLDFAST_TOO_FEW_VOTERS",
-      "conflict",
-      `fewer than ${votes} voters are members now, and with ${votes} votes they could not replace their server: start more of them first, or use --force`,
-      { votes },
-      options,
-    );
-  }
-}
+export interface TooFewVotersError extends ErrorOf<"ERR_HOLDFAST_TOO_FEW_VOTERS", { votes: number }> {}
+export const TooFewVotersError: ErrorClass<TooFewVotersError> = errorClass(
+  { name: "TooFewVotersError", code: "ERR_HOLDFAST_TOO_FEW_VOTERS", category: "conflict" },
+  ({ votes }) =>
+    `fewer than ${votes} voters are members now, and with ${votes} votes they could not replace their server: start more of them first, or use --force`,
+);
 
 /** The device refused a write of this member, or did not confirm it, and so this member left the volume. */
-export class FlushFailedError extends HoldfastError<"ERR_HOLDFAST_FLUSH_FAILED", { readonly rid: bigint }> {
-  static override readonly name: string = "FlushFailedError";
-
-  constructor(rid: bigint, options?: ErrorOptions) {
-    super(
-      "ERR_HOLDFAST_FLUSH_FAILED",
-      "io",
-      `member ${hexId(rid)} could not write and left the volume${firstCause(options?.cause)}: its acknowledged writes are in its journal, and other members replay them; open the volume again when the device accepts writes`,
-      { rid },
-      options,
-    );
-  }
-}
+export interface FlushFailedError extends ErrorOf<"ERR_HOLDFAST_FLUSH_FAILED", { rid: bigint }> {}
+export const FlushFailedError: ErrorClass<FlushFailedError> = errorClass(
+  { name: "FlushFailedError", code: "ERR_HOLDFAST_FLUSH_FAILED", category: "io" },
+  ({ rid }, options) =>
+    `member ${hexId(rid)} could not write and left the volume${firstCause(options?.cause)}: its acknowledged writes are in its journal, and other members replay them; open the volume again when the device accepts writes`,
+);
 
 /** Codes of {@link FenceRefusedError}. */
 export type FenceRefusedCode =
@@ -234,15 +199,9 @@ export class NoSpaceError extends HoldfastError<NoSpaceErrorCode, { readonly blo
 }
 
 /** The server replaces nodes faster than a check reads them. */
-export class CheckOutrunError extends HoldfastError<"ERR_HOLDFAST_CHECK_OUTRUN", Record<string, never>> {
-  static override readonly name: string = "CheckOutrunError";
-
-  constructor() {
-    super(
-      "ERR_HOLDFAST_CHECK_OUTRUN",
-      "retry",
-      "the server commits faster than this process reads the device: check on the server's host, or when there are fewer writes",
-      {},
-    );
-  }
-}
+export interface CheckOutrunError extends ErrorOf<"ERR_HOLDFAST_CHECK_OUTRUN"> {}
+export const CheckOutrunError: ErrorClass<CheckOutrunError> = errorClass(
+  { name: "CheckOutrunError", code: "ERR_HOLDFAST_CHECK_OUTRUN", category: "retry" },
+  () =>
+    "the server commits faster than this process reads the device: check on the server's host, or when there are fewer writes",
+);

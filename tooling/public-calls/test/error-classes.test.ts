@@ -62,7 +62,7 @@ function sourcesOf(isWanted: (path: string) => boolean): readonly string[] {
 
 function errorClasses(): readonly string[] {
   return sourcesOf((path) => !ELSEWHERE.test(path))
-    .flatMap((text) => [...text.matchAll(/\bclass (\w+)\s+extends \w*Error\b/g)])
+    .flatMap((text) => [...text.matchAll(/\b(?:class|const) (\w+)(?:\s+extends \w*Error\b|: ErrorClass<)/g)])
     .map(([, name = ""]) => name);
 }
 

@@ -28,7 +28,7 @@ export function onEnding(end: (signal: NodeJS.Signals) => void): () => void {
 /** Runs `use` with a signal that aborts {@link onEnding}, with an {@link InterruptedError} as its reason. */
 export async function withEnding<T>(use: (ending: AbortSignal) => Promise<T>): Promise<T> {
   const ending = new AbortController();
-  using _ = defer(onEnding((signal) => ending.abort(new InterruptedError(signal))));
+  using _ = defer(onEnding((signal) => ending.abort(new InterruptedError({ signal }))));
   return await use(ending.signal);
 }
 

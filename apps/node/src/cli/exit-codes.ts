@@ -1,4 +1,4 @@
-import { HoldfastError } from "@holdfast/environment";
+import { errorClass, type ErrorClass, type ErrorOf, HoldfastError } from "@holdfast/environment/internal";
 
 /** The exit codes, documented in docs/reference/command-line.md. */
 export const ExitCode = {
@@ -43,34 +43,22 @@ export class UnavailableError extends HoldfastError<"ERR_HOLDFAST_UNAVAILABLE", 
 }
 
 /** This process may only read a volume that is served elsewhere. */
-export class ReadingNeedsMemberError extends HoldfastError<
+export interface ReadingNeedsMemberError extends ErrorOf<
   "ERR_HOLDFAST_READING_NEEDS_MEMBER",
-  { readonly url: string }
-> {
-  static override readonly name: string = "ReadingNeedsMemberError";
-
-  constructor(url: string, options: ErrorOptions) {
-    super(
-      "ERR_HOLDFAST_READING_NEEDS_MEMBER",
-      "usage",
-      `${url} is read-only for this process, which cannot reach the running member; run the command as a user who may write to the volume`,
-      { url },
-      options,
-    );
-  }
-}
+  { url: string }
+> {}
+export const ReadingNeedsMemberError: ErrorClass<ReadingNeedsMemberError> = errorClass(
+  { name: "ReadingNeedsMemberError", code: "ERR_HOLDFAST_READING_NEEDS_MEMBER", category: "usage" },
+  ({ url }) =>
+    `${url} is read-only for this process, which cannot reach the running member; run the command as a user who may write to the volume`,
+);
 
 /** A signal asked the command to end. */
-export class InterruptedError extends HoldfastError<
-  "ERR_HOLDFAST_INTERRUPTED",
-  { readonly signal: NodeJS.Signals }
-> {
-  static override readonly name: string = "InterruptedError";
-
-  constructor(signal: NodeJS.Signals) {
-    super("ERR_HOLDFAST_INTERRUPTED", "usage", `ended by ${signal}`, { signal });
-  }
-}
+export interface InterruptedError extends ErrorOf<"ERR_HOLDFAST_INTERRUPTED", { signal: NodeJS.Signals }> {}
+export const InterruptedError: ErrorClass<InterruptedError> = errorClass(
+  { name: "InterruptedError", code: "ERR_HOLDFAST_INTERRUPTED", category: "usage" },
+  ({ signal }) => `ended by ${signal}`,
+);
 
 /** Errors of category "usage" that are mistakes in the call. The others describe the state of the volume or the host. */
 const MISTAKES: ReadonlySet<string> = new Set([

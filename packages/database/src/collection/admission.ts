@@ -26,7 +26,8 @@ export function admissionOf(guarded: ReadAccess, watchHead: () => Promise<string
     )
       return;
     const now = await watchHead();
-    if (logOf(now) !== logOf(last.position)) throw new WatchExpiredError(guarded.name, "ended");
+    if (logOf(now) !== logOf(last.position))
+      throw new WatchExpiredError({ dataset: guarded.name, reason: "ended" });
     // Only the earlier head was taken before the list was checked.
     [cleared, head] = [head, now];
   };

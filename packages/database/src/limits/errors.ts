@@ -1,5 +1,5 @@
 /* The error of a dataset with a limit. */
-import { HoldfastError } from "@holdfast/environment";
+import { errorClass, type ErrorClass, type ErrorOf } from "@holdfast/environment/internal";
 
 /** The facts of a refusal. */
 export type FullFacts = {
@@ -10,17 +10,11 @@ export type FullFacts = {
 };
 
 /** A write does not fit the limit of its dataset. Nothing of it was written. */
-export class DatasetFullError extends HoldfastError<"ERR_HOLDFAST_DATASET_FULL", FullFacts> {
-  static override readonly name: string = "DatasetFullError";
-
-  constructor(facts: FullFacts) {
-    const { dataset, limitBytes, neededBytes } = facts;
+export interface DatasetFullError extends ErrorOf<"ERR_HOLDFAST_DATASET_FULL", FullFacts> {}
+export const DatasetFullError: ErrorClass<DatasetFullError> = errorClass(
+  { name: "DatasetFullError", code: "ERR_HOLDFAST_DATASET_FULL", category: "conflict" },
+  ({ dataset, limitBytes, neededBytes }) => {
     const advice = neededBytes > limitBytes ? "write less at once" : "delete items";
-    super(
-      "ERR_HOLDFAST_DATASET_FULL",
-      "conflict",
-      `the dataset "${dataset}" has no room for ${neededBytes} more bytes within its limit of ${limitBytes}: ${advice}, or raise limitBytes`,
-      facts,
-    );
-  }
-}
+    return `the dataset "${dataset}" has no room for ${neededBytes} more bytes within its limit of ${limitBytes}: ${advice}, or raise limitBytes`;
+  },
+);

@@ -52,7 +52,8 @@ export class QueueFollower implements Subscriber {
   receive(serial: number, event: StoredEvent): void {
     const sizeBytes = EVENT_BYTES + Object.values(event).join().length;
     this.#unreadBytes += sizeBytes;
-    if (this.#unreadBytes > UNREAD_BYTES_MAX) this.fail(new WatchExpiredError(this.#dataset, "trimmed"));
+    if (this.#unreadBytes > UNREAD_BYTES_MAX)
+      this.fail(new WatchExpiredError({ dataset: this.#dataset, reason: "trimmed" }));
     else this.inbox.push({ serial, event, sizeBytes });
   }
 

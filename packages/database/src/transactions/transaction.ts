@@ -116,7 +116,7 @@ export function transactWithin<R>(
     // would get its member evicted in every attempt.
     const { rid } = membership.volume.member;
     if (rids.at(-1) !== rid && rids.push(rid) > TRANSACTION_ATTEMPTS_MAX)
-      return Promise.reject(new ConflictError(TRANSACTION_ATTEMPTS_MAX));
+      return Promise.reject(new ConflictError({ attempts: TRANSACTION_ATTEMPTS_MAX }));
     return runAttempts(
       value.store,
       async (attempt) => {

@@ -6,7 +6,7 @@
  *
  * An origin makes one attempt for each call. Pauses and further attempts are the caller's job.
  */
-import { type ErrorCategory, HoldfastError } from "../errors/holdfast-error.ts";
+import { HoldfastError } from "../errors/holdfast-error.ts";
 import type { OriginHeaders } from "./origin-headers.ts";
 
 /** The longest `version` and `contentType` of an {@link OriginObject}, in bytes of UTF-8. Both are stored with each object. */
@@ -100,18 +100,21 @@ export interface Origin {
   close?(): Promise<void>;
 }
 
-/** Codes of {@link OriginError}. */
-export type OriginErrorCode =
+const CATEGORIES = {
   /** Temporary: no connection, no answer in time, a truncated answer, or an overloaded server. */
-  | "ERR_HOLDFAST_ORIGIN_UNAVAILABLE"
+  ERR_HOLDFAST_ORIGIN_UNAVAILABLE: "retry",
   /** Permanent: the origin has no object of this name, or cannot have one. */
-  | "ERR_HOLDFAST_ORIGIN_NOT_FOUND"
+  ERR_HOLDFAST_ORIGIN_NOT_FOUND: "usage",
   /** Permanent for this version: the origin has another one now. */
-  | "ERR_HOLDFAST_ORIGIN_CHANGED"
+  ERR_HOLDFAST_ORIGIN_CHANGED: "conflict",
   /** Permanent for this process: it lacks credentials, permission or trust in a certificate. Another process may succeed. */
-  | "ERR_HOLDFAST_ORIGIN_DENIED"
+  ERR_HOLDFAST_ORIGIN_DENIED: "usage",
   /** Permanent: the answer cannot be used, such as a forbidden redirect or bytes that contradict their digest. */
-  | "ERR_HOLDFAST_ORIGIN_INVALID";
+  ERR_HOLDFAST_ORIGIN_INVALID: "protocol",
+} as const;
+
+/** Codes of {@link OriginError}. */
+export type OriginErrorCode = keyof typeof CATEGORIES;
 
 /** Facts of an {@link OriginError}. */
 export type OriginFacts = {
@@ -127,14 +130,6 @@ export type OriginFacts = {
   readonly retryAfterMs?: number;
   /** Fields that `holdfast serve` sends with its refusal, as lines "name:value". */
   readonly headers?: string;
-};
-
-const CATEGORIES: Readonly<Record<OriginErrorCode, ErrorCategory>> = {
-  ERR_HOLDFAST_ORIGIN_UNAVAILABLE: "retry",
-  ERR_HOLDFAST_ORIGIN_NOT_FOUND: "usage",
-  ERR_HOLDFAST_ORIGIN_CHANGED: "conflict",
-  ERR_HOLDFAST_ORIGIN_DENIED: "usage",
-  ERR_HOLDFAST_ORIGIN_INVALID: "protocol",
 };
 
 /** A request to an origin failed. The message and the facts hold no secret, so they may be passed to other members. */

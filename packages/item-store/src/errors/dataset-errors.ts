@@ -1,7 +1,7 @@
 /*
  * Errors of calls that the state of a dataset forbids.
  */
-import { HoldfastError } from "@holdfast/environment";
+import { errorClass, type ErrorClass, type ErrorOf, HoldfastError } from "@holdfast/environment/internal";
 import type { DatasetInfo, WriteBan } from "../types/datasets.ts";
 
 const BANS: Readonly<Record<WriteBan | "collection", string>> = {
@@ -41,18 +41,12 @@ export class DatasetReadOnlyError extends HoldfastError<
 }
 
 /** The database does not own the address of its backup any more, so it has ended. The call wrote nothing. */
-export class SupersededError extends HoldfastError<"ERR_HOLDFAST_SUPERSEDED", Record<string, never>> {
-  static override readonly name: string = "SupersededError";
-
-  constructor() {
-    super(
-      "ERR_HOLDFAST_SUPERSEDED",
-      "conflict",
-      'this database has ended, because another database takes over the address of its backup: call that one. To look at this one, pass readOnly. If it is to go on, run "holdfast backup" on it with --take-over or --forget',
-      {},
-    );
-  }
-}
+export interface SupersededError extends ErrorOf<"ERR_HOLDFAST_SUPERSEDED"> {}
+export const SupersededError: ErrorClass<SupersededError> = errorClass(
+  { name: "SupersededError", code: "ERR_HOLDFAST_SUPERSEDED", category: "conflict" },
+  () =>
+    'this database has ended, because another database takes over the address of its backup: call that one. To look at this one, pass readOnly. If it is to go on, run "holdfast backup" on it with --take-over or --forget',
+);
 
 /** True if a write was refused because its dataset, or the whole volume, takes none. */
 export function isWriteBan(error: unknown): boolean {

@@ -3,6 +3,9 @@
  * error.
  */
 import {
+  errorClass,
+  type ErrorClass,
+  type ErrorOf,
   firstCause,
   HoldfastError,
   isError,
@@ -101,51 +104,30 @@ export class CommitQueueFullError extends HoldfastError<
 }
 
 /** An optimistic transaction conflicted with other writes in every attempt. It wrote nothing. */
-export class ConflictError extends HoldfastError<"ERR_HOLDFAST_CONFLICT", { readonly attempts: number }> {
-  static override readonly name: string = "ConflictError";
-
-  constructor(attempts: number) {
-    super(
-      "ERR_HOLDFAST_CONFLICT",
-      "conflict",
-      `the transaction conflicted with other writes in each of ${attempts} attempts`,
-      { attempts },
-    );
-  }
-}
+export interface ConflictError extends ErrorOf<"ERR_HOLDFAST_CONFLICT", { attempts: number }> {}
+export const ConflictError: ErrorClass<ConflictError> = errorClass(
+  { name: "ConflictError", code: "ERR_HOLDFAST_CONFLICT", category: "conflict" },
+  ({ attempts }) => `the transaction conflicted with other writes in each of ${attempts} attempts`,
+);
 
 /** The volume reused space that held old items which a long scan still needed. */
-export class ScanExpiredError extends HoldfastError<"ERR_HOLDFAST_SCAN_EXPIRED", Record<string, never>> {
-  static override readonly name: string = "ScanExpiredError";
-
-  constructor(options?: ErrorOptions) {
-    super(
-      "ERR_HOLDFAST_SCAN_EXPIRED",
-      "retry",
-      "the volume needed the space of items that were replaced since this scan began: scan again, scan a snapshot, or grow the volume",
-      {},
-      options,
-    );
-  }
-}
+export interface ScanExpiredError extends ErrorOf<"ERR_HOLDFAST_SCAN_EXPIRED"> {}
+export const ScanExpiredError: ErrorClass<ScanExpiredError> = errorClass(
+  { name: "ScanExpiredError", code: "ERR_HOLDFAST_SCAN_EXPIRED", category: "retry" },
+  () =>
+    "the volume needed the space of items that were replaced since this scan began: scan again, scan a snapshot, or grow the volume",
+);
 
 /** A journal write failed, and the outcome of its transactions is unknown. The store accepts no further calls. */
-export class JournalWriteError extends HoldfastError<
+export interface JournalWriteError extends ErrorOf<
   "ERR_HOLDFAST_JOURNAL_WRITE",
-  { readonly epoch: bigint; readonly block: bigint }
-> {
-  static override readonly name: string = "JournalWriteError";
-
-  constructor(epoch: bigint, block: bigint, options?: ErrorOptions) {
-    super(
-      "ERR_HOLDFAST_JOURNAL_WRITE",
-      "io",
-      `writing the journal failed at block ${block} in epoch ${epoch}${firstCause(options?.cause)}; the outcome of that commit is unknown: read the keys to find out`,
-      { epoch, block },
-      options,
-    );
-  }
-}
+  { epoch: bigint; block: bigint }
+> {}
+export const JournalWriteError: ErrorClass<JournalWriteError> = errorClass(
+  { name: "JournalWriteError", code: "ERR_HOLDFAST_JOURNAL_WRITE", category: "io" },
+  ({ epoch, block }, options) =>
+    `writing the journal failed at block ${block} in epoch ${epoch}${firstCause(options?.cause)}; the outcome of that commit is unknown: read the keys to find out`,
+);
 
 /** A write was under way, and this process could not find out whether it took effect. */
 export class OutcomeUnknownError extends HoldfastError<
@@ -166,21 +148,15 @@ export class OutcomeUnknownError extends HoldfastError<
 }
 
 /** Acknowledged entries in this member's journal were overwritten. The store has ended. */
-export class JournalLostError extends HoldfastError<
+export interface JournalLostError extends ErrorOf<
   "ERR_HOLDFAST_JOURNAL_LOST",
-  { readonly epoch: bigint; readonly block: bigint }
-> {
-  static override readonly name: string = "JournalLostError";
-
-  constructor(epoch: bigint, block: bigint) {
-    super(
-      "ERR_HOLDFAST_JOURNAL_LOST",
-      "corruption",
-      `block ${block} no longer holds the journal data that this process wrote: another state of the volume was copied over it; stop every process on it and find out who did that`,
-      { epoch, block },
-    );
-  }
-}
+  { epoch: bigint; block: bigint }
+> {}
+export const JournalLostError: ErrorClass<JournalLostError> = errorClass(
+  { name: "JournalLostError", code: "ERR_HOLDFAST_JOURNAL_LOST", category: "corruption" },
+  ({ block }) =>
+    `block ${block} no longer holds the journal data that this process wrote: another state of the volume was copied over it; stop every process on it and find out who did that`,
+);
 
 /** An acknowledged journal entry is damaged: a later entry proves that it was once complete. */
 export class JournalDamagedError extends HoldfastError<
@@ -207,48 +183,30 @@ export class JournalDamagedError extends HoldfastError<
 }
 
 /** A read needs a damaged part of a segment that the newest manifest lists. */
-export class ManifestDamagedError extends HoldfastError<
-  "ERR_HOLDFAST_MANIFEST_DAMAGED",
-  { readonly version: bigint }
-> {
-  static override readonly name: string = "ManifestDamagedError";
-
-  constructor(version: bigint, options?: ErrorOptions) {
-    super(
-      "ERR_HOLDFAST_MANIFEST_DAMAGED",
-      "corruption",
-      `the volume is damaged${damageText(options?.cause)}; "holdfast repair --dry-run" lists what is lost, and "holdfast repair" gives it up`,
-      { version },
-      options,
-    );
-  }
-}
+export interface ManifestDamagedError extends ErrorOf<"ERR_HOLDFAST_MANIFEST_DAMAGED", { version: bigint }> {}
+export const ManifestDamagedError: ErrorClass<ManifestDamagedError> = errorClass(
+  { name: "ManifestDamagedError", code: "ERR_HOLDFAST_MANIFEST_DAMAGED", category: "corruption" },
+  (_, options) =>
+    `the volume is damaged${damageText(options?.cause)}; "holdfast repair --dry-run" lists what is lost, and "holdfast repair" gives it up`,
+);
 
 /** The free extents for new segments are too small for one item, or a flush would need too many of them. Freeing space resolves this. */
-export class SpaceFragmentedError extends HoldfastError<
+export interface SpaceFragmentedError extends ErrorOf<
   "ERR_HOLDFAST_SPACE_FRAGMENTED",
-  { readonly lengthBlocks: number; readonly wantedBlocks: number }
-> {
-  static override readonly name: string = "SpaceFragmentedError";
-
-  constructor(lengthBlocks: number, wantedBlocks: number) {
-    super(
-      "ERR_HOLDFAST_SPACE_FRAGMENTED",
-      "retry",
-      `${wantedBlocks} blocks are needed, but only ${lengthBlocks} consecutive blocks are free: delete data, or release quarantined space`,
-      { lengthBlocks, wantedBlocks },
-    );
-  }
-}
+  { lengthBlocks: number; wantedBlocks: number }
+> {}
+export const SpaceFragmentedError: ErrorClass<SpaceFragmentedError> = errorClass(
+  { name: "SpaceFragmentedError", code: "ERR_HOLDFAST_SPACE_FRAGMENTED", category: "retry" },
+  ({ lengthBlocks, wantedBlocks }) =>
+    `${wantedBlocks} blocks are needed, but only ${lengthBlocks} consecutive blocks are free: delete data, or release quarantined space`,
+);
 
 /** A call was made after the store was closed. */
-export class StoreClosedError extends HoldfastError<"ERR_HOLDFAST_STORE_CLOSED", Record<string, never>> {
-  static override readonly name: string = "StoreClosedError";
-
-  constructor() {
-    super("ERR_HOLDFAST_STORE_CLOSED", "usage", "the item store is closed", {});
-  }
-}
+export interface StoreClosedError extends ErrorOf<"ERR_HOLDFAST_STORE_CLOSED"> {}
+export const StoreClosedError: ErrorClass<StoreClosedError> = errorClass(
+  { name: "StoreClosedError", code: "ERR_HOLDFAST_STORE_CLOSED", category: "usage" },
+  () => "the item store is closed",
+);
 
 function damageText(cause: unknown): string {
   const items = lostRowsOf(cause)?.items;

@@ -1,4 +1,4 @@
-import { HoldfastError } from "@holdfast/environment";
+import { errorClass, type ErrorClass, type ErrorOf } from "@holdfast/environment/internal";
 
 /** The reason why a watch cannot continue. */
 export type WatchExpiry = "trimmed" | "ended" | "too-large";
@@ -11,18 +11,12 @@ const REASONS: Readonly<Record<WatchExpiry, string>> = {
 };
 
 /** A watch cannot continue without missing changes. */
-export class WatchExpiredError extends HoldfastError<
+export interface WatchExpiredError extends ErrorOf<
   "ERR_HOLDFAST_WATCH_EXPIRED",
-  { readonly dataset: string; readonly reason: WatchExpiry }
-> {
-  static override readonly name: string = "WatchExpiredError";
-
-  constructor(dataset: string, reason: WatchExpiry) {
-    super(
-      "ERR_HOLDFAST_WATCH_EXPIRED",
-      "conflict",
-      `the watch of "${dataset}" cannot continue, because ${REASONS[reason]}: watch without a position, and read the items again`,
-      { dataset, reason },
-    );
-  }
-}
+  { dataset: string; reason: WatchExpiry }
+> {}
+export const WatchExpiredError: ErrorClass<WatchExpiredError> = errorClass(
+  { name: "WatchExpiredError", code: "ERR_HOLDFAST_WATCH_EXPIRED", category: "conflict" },
+  ({ dataset, reason }) =>
+    `the watch of "${dataset}" cannot continue, because ${REASONS[reason]}: watch without a position, and read the items again`,
+);

@@ -148,7 +148,10 @@ async function writeLayer(
     const reused = !isLimit && rest === work.rest && holdsAll(rest, remainingBytes) ? rest : undefined;
     if (rest !== undefined && reused === undefined) target.space.put(rest);
     if (isLimit)
-      throw new SpaceFragmentedError(segments.at(-1)?.extent.lengthBlocks ?? 0, blocksFor(remainingBytes));
+      throw new SpaceFragmentedError({
+        lengthBlocks: segments.at(-1)?.extent.lengthBlocks ?? 0,
+        wantedBlocks: blocksFor(remainingBytes),
+      });
     const extent = reused ?? (await takeExtent(target.space, remainingBytes, cursor.position));
     const writer = new SegmentWriter({
       device: deviceWithCause(target.device, "flush"),
@@ -211,6 +214,7 @@ async function takeExtent(
     const extent = await ((needsRun ? space.takeRun?.(leastBlocks) : undefined) ?? space.take(wantedBlocks));
     if (extent.lengthBlocks >= leastBlocks) return extent;
     small.push(extent);
-    if (small.length === SMALL_EXTENTS_MAX) throw new SpaceFragmentedError(extent.lengthBlocks, wantedBlocks);
+    if (small.length === SMALL_EXTENTS_MAX)
+      throw new SpaceFragmentedError({ lengthBlocks: extent.lengthBlocks, wantedBlocks });
   }
 }

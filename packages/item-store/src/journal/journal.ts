@@ -271,7 +271,7 @@ export class Journal {
       cause: "journal",
     });
     return after(written, appended, (cause) => {
-      throw new JournalWriteError(epoch, address, { cause });
+      throw new JournalWriteError({ epoch, block: address }, { cause });
     });
   }
 
@@ -281,7 +281,7 @@ export class Journal {
     try {
       await this.#device.flush();
     } catch (cause) {
-      throw new JournalWriteError(this.#epoch, this.half(this.#epoch).start, { cause });
+      throw new JournalWriteError({ epoch: this.#epoch, block: this.half(this.#epoch).start }, { cause });
     }
     this.#flushedCount = Math.max(this.#flushedCount, writtenCount);
   }
@@ -310,7 +310,7 @@ export class Journal {
       // The entry that was read back is missing. Flush first: the page cache also drops an entry whose write-back has
       // failed, and the flush then reports that failure in place of a lost journal.
       return after(this.hasUnflushed ? this.flush() : DONE, () => {
-        throw new JournalLostError(epoch, address);
+        throw new JournalLostError({ epoch, block: address });
       });
     };
     try {

@@ -85,7 +85,7 @@ export class Reading {
         // Only three failures in a row on one manifest mean damage. The first may come from an older cursor, and the
         // second view may have been requested before that failure.
         if (staleVersions.at(-2) === checked.version)
-          throw new ManifestDamagedError(checked.version, { cause: error });
+          throw new ManifestDamagedError({ version: checked.version }, { cause: error });
         staleVersions.push(checked.version);
         this.sources.items.forget(error.facts.segment);
         if (this.#current?.checked === checked) this.#current = undefined;

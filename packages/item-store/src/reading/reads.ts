@@ -131,7 +131,7 @@ export class StaleRetry {
    */
   async after(error: unknown, version: bigint): Promise<void> {
     if (!(error instanceof StaleSegmentError) || this.#count >= STALE_READS_MAX) throw error;
-    if (this.#staleVersion === version) throw new ManifestDamagedError(version, { cause: error });
+    if (this.#staleVersion === version) throw new ManifestDamagedError({ version }, { cause: error });
     this.#count += 1;
     this.#staleVersion = version;
     this.#segments.forget(error.facts.segment);

@@ -162,7 +162,7 @@ async function lossOf({ ports }: ReadView["sources"], cause: StaleSegmentError):
   await ports.refreshManifest();
   const { version, view } = ports.manifest();
   const isListed = view.sourcesIn(ALL_KEYS).some(({ id }) => id === cause.facts.segment);
-  return isListed ? new ManifestDamagedError(version, { cause }) : new ScanExpiredError({ cause });
+  return isListed ? new ManifestDamagedError({ version }, { cause }) : new ScanExpiredError({}, { cause });
 }
 
 function isBeforeLock(item: ScanItem | undefined, lockStart: Uint8Array): boolean {

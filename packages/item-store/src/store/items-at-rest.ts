@@ -105,7 +105,7 @@ export class ItemsAtRest {
       return await this.#confirmed(() => Promise.reject(cause)).catch((error: unknown) => {
         const hasWriter = error instanceof HoldfastError && error.code === "ERR_HOLDFAST_NO_REST";
         if (!hasWriter) throw error;
-        throw cause instanceof StaleSegmentError ? new ScanExpiredError({ cause }) : cause;
+        throw cause instanceof StaleSegmentError ? new ScanExpiredError({}, { cause }) : cause;
       });
     }
   }
@@ -119,7 +119,7 @@ export class ItemsAtRest {
     } catch (error) {
       await confirm();
       throw error instanceof StaleSegmentError
-        ? new ManifestDamagedError(manifest.version, { cause: error })
+        ? new ManifestDamagedError({ version: manifest.version }, { cause: error })
         : error;
     }
     await confirm();

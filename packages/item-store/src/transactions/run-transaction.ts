@@ -132,7 +132,7 @@ export async function runTransaction<T>(
       const boundMs = doublingPause(attemptCount - EAGER_ATTEMPTS + 1, 1, PAUSE_MS_MAX);
       await sleep(ports.clock, (ports.random.u32() / 2 ** 32) * boundMs, signal);
     }
-    throw new ConflictError(TRANSACTION_ATTEMPTS_MAX);
+    throw new ConflictError({ attempts: TRANSACTION_ATTEMPTS_MAX });
   } finally {
     router.sharedCommits.runningCount -= 1;
     endReservation?.();

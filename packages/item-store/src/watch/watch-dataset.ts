@@ -36,7 +36,8 @@ export function watchDataset(dataset: WatchedDataset, options: WatchOptions | un
       const listener = wanted === "own" ? { prefix, onWait } : undefined;
       const page = await reader.next(id, after, ending.signal, listener);
       if (typeof page === "string") throw errorOf(page, name);
-      if (page.isBeforeGap && page.last === after.place) throw new WatchExpiredError(name, "too-large");
+      if (page.isBeforeGap && page.last === after.place)
+        throw new WatchExpiredError({ dataset: name, reason: "too-large" });
       const events = eventsOf(page, after, prefix);
       after = { log: after.log, place: page.last };
       return { events, position: page.end, passedBytes: page.sizeBytes };
@@ -64,7 +65,7 @@ function beginsWith(key: Uint8Array, prefix: Uint8Array): boolean {
 
 function errorOf(problem: LogProblem, name: string): Error {
   if (problem === "destroyed") return new DatasetDestroyedError(name);
-  if (problem !== "too-many") return new WatchExpiredError(name, problem);
+  if (problem !== "too-many") return new WatchExpiredError({ dataset: name, reason: problem });
   const predicate = `cannot be watched: ${WATCHED_DATASETS_MAX} other datasets are being watched, or were in the last minutes`;
   return new DatasetStateError("ERR_HOLDFAST_DATASET_LIMIT", name, predicate);
 }

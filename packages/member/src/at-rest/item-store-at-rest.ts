@@ -1,7 +1,7 @@
 /*
  * A read-only store for datasets.
  */
-import { checkLive, HoldfastError } from "@holdfast/environment/internal";
+import { checkLive, errorClass, type ErrorClass, type ErrorOf } from "@holdfast/environment/internal";
 import type {
   ItemsAtRest,
   Past,
@@ -13,18 +13,12 @@ import type {
 import type { Key, KeyRange } from "@holdfast/wire-format";
 
 /** A write was attempted on a volume that is open for reading only. */
-export class ReadOnlyError extends HoldfastError<"ERR_HOLDFAST_READ_ONLY", Record<string, never>> {
-  static override readonly name: string = "ReadOnlyError";
-
-  constructor() {
-    super(
-      "ERR_HOLDFAST_READ_ONLY",
-      "usage",
-      "the volume is open for reading only: writes, locks and snapshots need a member, which must have the right to write to it",
-      {},
-    );
-  }
-}
+export interface ReadOnlyError extends ErrorOf<"ERR_HOLDFAST_READ_ONLY"> {}
+export const ReadOnlyError: ErrorClass<ReadOnlyError> = errorClass(
+  { name: "ReadOnlyError", code: "ERR_HOLDFAST_READ_ONLY", category: "usage" },
+  () =>
+    "the volume is open for reading only: writes, locks and snapshots need a member, which must have the right to write to it",
+);
 
 /** Reads items, and refuses to write. */
 export class ItemStoreAtRest implements DatasetStore {

@@ -1,5 +1,5 @@
 /* The public types of backups. */
-import { type ErrorCategory, HoldfastError } from "@holdfast/environment";
+import { HoldfastError } from "@holdfast/environment";
 import type { LostItems } from "@holdfast/item-store";
 import type { ObjectProgress } from "@holdfast/object-store";
 
@@ -35,29 +35,23 @@ export interface BackupOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The codes of {@link BackupError}. */
-export type BackupErrorCode =
+const CATEGORIES = {
   /** The bytes are not a complete, intact backup. */
-  | "ERR_HOLDFAST_BACKUP_DAMAGED"
-  /** Data that a running backup needed was removed from the volume. */
-  | "ERR_HOLDFAST_BACKUP_DISTURBED"
-  /** The address of a continuous backup has no such moment. */
-  | "ERR_HOLDFAST_BACKUP_MISSING"
-  /** The address cannot be reached at present. */
-  | "ERR_HOLDFAST_BACKUP_UNAVAILABLE"
-  /** The address, the credentials or the rights are wrong, or the SDK is missing. */
-  | "ERR_HOLDFAST_BACKUP_REFUSED"
-  /** Another database, or a copy of this one, uses the address. */
-  | "ERR_HOLDFAST_BACKUP_CONFLICT";
-
-const CATEGORIES: Readonly<Record<BackupErrorCode, ErrorCategory>> = {
   ERR_HOLDFAST_BACKUP_DAMAGED: "corruption",
+  /** Data that a running backup needed was removed from the volume. */
   ERR_HOLDFAST_BACKUP_DISTURBED: "conflict",
+  /** The address of a continuous backup has no such moment. */
   ERR_HOLDFAST_BACKUP_MISSING: "usage",
+  /** The address cannot be reached at present. */
   ERR_HOLDFAST_BACKUP_UNAVAILABLE: "io",
+  /** The address, the credentials or the rights are wrong, or the SDK is missing. */
   ERR_HOLDFAST_BACKUP_REFUSED: "usage",
+  /** Another database, or a copy of this one, uses the address. */
   ERR_HOLDFAST_BACKUP_CONFLICT: "conflict",
-};
+} as const;
+
+/** The codes of {@link BackupError}. */
+export type BackupErrorCode = keyof typeof CATEGORIES;
 
 /** A backup could not be read, or not be completed. */
 export class BackupError extends HoldfastError<BackupErrorCode> {

@@ -79,7 +79,7 @@ export class UnsharedDevice {
       const voters = await livingVoters(region, { device, clock }, HINTS_WATCHED * heartbeatMs + slackMs());
       if (voters.length >= CROWD_VOTERS || voters.some(({ rid }) => rid === writer)) this.reset();
       else if (term === this.#term && this.#refusalCount >= REFUSALS_MIN)
-        leave(new DeviceNotSharedError(device.url, address));
+        leave(new DeviceNotSharedError({ device: device.url, address }));
     } catch (error) {
       // An unreadable device proves nothing. The next refusal begins another watch.
       if (!(error instanceof DeviceError)) throw error;

@@ -5,28 +5,23 @@
 import {
   CancelledError,
   type Clock,
-  HoldfastError,
+  errorClass,
+  type ErrorClass,
+  type ErrorOf,
   type Logger,
   onAbort,
 } from "@holdfast/environment/internal";
 
 /** Closing has made no progress for its time limit. */
-export class CloseTimeoutError extends HoldfastError<
+export interface CloseTimeoutError extends ErrorOf<
   "ERR_HOLDFAST_CLOSE_TIMEOUT",
-  { readonly step: string; readonly waitedMs: number }
-> {
-  static override readonly name: string = "CloseTimeoutError";
-
-  constructor(step: string, waitedMs: number, options?: ErrorOptions) {
-    super(
-      "ERR_HOLDFAST_CLOSE_TIMEOUT",
-      "retry",
-      `closing the volume waited ${waitedMs} ms and stopped at the step "${step}": this member leaves without notifying the server; acknowledged writes are safe, and other members replay them`,
-      { step, waitedMs },
-      options,
-    );
-  }
-}
+  { step: string; waitedMs: number }
+> {}
+export const CloseTimeoutError: ErrorClass<CloseTimeoutError> = errorClass(
+  { name: "CloseTimeoutError", code: "ERR_HOLDFAST_CLOSE_TIMEOUT", category: "retry" },
+  ({ step, waitedMs }) =>
+    `closing the volume waited ${waitedMs} ms and stopped at the step "${step}": this member leaves without notifying the server; acknowledged writes are safe, and other members replay them`,
+);
 
 /** One step of leaving. */
 export interface LeavingStep {
@@ -93,7 +88,7 @@ export async function leaveInOrder(steps: readonly LeavingStep[], limits: Leavin
     return clock.at(Math.min(clock.now() + LOOK_MS, movedAt + waitMs), () => {
       if (hasMoved()) movedAt = clock.now();
       if (clock.now() < movedAt + waitMs) cancelLimit = armLimit();
-      else over.reject(new CloseTimeoutError(current, waitedMs()));
+      else over.reject(new CloseTimeoutError({ step: current, waitedMs: waitedMs() }));
     });
   }
 

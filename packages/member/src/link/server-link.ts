@@ -387,7 +387,7 @@ export class ServerLink {
    * leaving, and otherwise "evicted".
    */
   goneError(): Error {
-    return this.#isLeaving ? new ClosedError() : new EvictedError(this.#options.rid);
+    return this.#isLeaving ? new ClosedError() : new EvictedError({ rid: this.#options.rid });
   }
 
   /**
@@ -523,7 +523,8 @@ export class ServerLink {
       answered(error === 0);
       // The refusal "evicted" is ignored while leaving: a leaving member does not report to a new server, so that
       // server does not know it.
-      if (error === Refusal.evicted && !this.#isLeaving) this.fail(new EvictedError(this.#options.rid));
+      if (error === Refusal.evicted && !this.#isLeaving)
+        this.fail(new EvictedError({ rid: this.#options.rid }));
     });
   }
 
@@ -548,8 +549,8 @@ export class ServerLink {
     // treats it as gone. Only the answer to the farewell tells how the membership ended.
     const isOver = refusal === Refusal.evicted || refusal === CALL_ABORTED;
     if (isOver && this.#isLeaving && command !== COMMAND_FAREWELL) return new ClosedError();
-    if (refusal !== Refusal.evicted) return new OperationRefusedError(command, refusal, { cause: error });
-    this.fail(new EvictedError(this.#options.rid, { cause: error }));
+    if (refusal !== Refusal.evicted) return new OperationRefusedError({ command, refusal }, { cause: error });
+    this.fail(new EvictedError({ rid: this.#options.rid }, { cause: error }));
     return this.failure;
   }
 
@@ -572,7 +573,7 @@ export class ServerLink {
 
   #refused(code: number): void {
     const isGone = code === Refusal.evicted || code === REFUSAL.EVICTED || code === REFUSAL.FORGOTTEN;
-    this.fail(isGone ? new EvictedError(this.#options.rid) : this.#refusal(code));
+    this.fail(isGone ? new EvictedError({ rid: this.#options.rid }) : this.#refusal(code));
   }
 
   #refusal(code: number): SessionRefusedError {

@@ -19,7 +19,7 @@ export function createNamedLocks(
       link.call(command, body, (error, reply) => {
         // Only `listNames` can be pending after a farewell, and its refusal then does not mean an eviction.
         if (error === Refusal.evicted && command !== NAMED_LOCK_COMMANDS.listNames)
-          link.fail(new EvictedError(rid));
+          link.fail(new EvictedError({ rid }));
         done(error, reply);
       }),
   });

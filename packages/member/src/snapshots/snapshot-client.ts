@@ -190,6 +190,6 @@ function accepted(reply: SnapshotReply, { command, base, label = "" }: Subject):
     case SnapshotRefusal.receiving:
       throw new DatasetReadOnlyError(dataset, "receiving");
     default:
-      throw new OperationRefusedError(command, refusal);
+      throw new OperationRefusedError({ command, refusal });
   }
 }

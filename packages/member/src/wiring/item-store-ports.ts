@@ -147,7 +147,7 @@ export class MemberItemStorePorts {
         // A member whose store cannot write leaves the volume: it would otherwise look healthy and keep its locks. A
         // lost journal is not wrapped in `FlushFailedError`, which promises that the journal will be replayed.
         onFailed: (cause) =>
-          link.close(cause instanceof JournalLostError ? cause : new FlushFailedError(rid, { cause })),
+          link.close(cause instanceof JournalLostError ? cause : new FlushFailedError({ rid }, { cause })),
       },
     );
   }

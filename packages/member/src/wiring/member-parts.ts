@@ -544,7 +544,7 @@ export class MemberParts {
       flush: (range, to) => this.store?.invalidate(range, to) ?? Promise.resolve(),
       onGrant: (_range, _mode, version) =>
         manifest.current.version < version ? manifest.reach(version) : undefined,
-      onError: (error) => link.close(new FlushFailedError(rid, { cause: error })),
+      onError: (error) => link.close(new FlushFailedError({ rid }, { cause: error })),
       clock,
       log,
     });

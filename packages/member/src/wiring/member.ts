@@ -436,7 +436,7 @@ export class Member {
     } catch (error) {
       const isRefused =
         error instanceof OperationRefusedError && error.facts.refusal === Refusal.tooFewVoters;
-      throw isRefused ? new TooFewVotersError(votes, { cause: error }) : error;
+      throw isRefused ? new TooFewVotersError({ votes }, { cause: error }) : error;
     }
   }
 

@@ -90,7 +90,7 @@ test.each([Refusal.unknownJob, Refusal.resultRefused, Refusal.malformed, Refusal
   "a result that is refused with %d leaves the blocks with the worker, which gives them back",
   async (refusal) => {
     const { answers, worker, sent, accept } = await fixture();
-    answers.refusal = new OperationRefusedError(Command.compacted, refusal);
+    answers.refusal = new OperationRefusedError({ command: Command.compacted, refusal });
 
     accept(sent.job);
     await worker.stop();
@@ -191,7 +191,7 @@ test("a worker has so many jobs at a time, and none when it stops", async () => 
 
 test("when the membership has ended nothing more is asked: the blocks go with the eviction", async () => {
   const { answers, worker, sent, accept } = await fixture();
-  answers.refusal = new EvictedError(B);
+  answers.refusal = new EvictedError({ rid: B });
 
   accept(sent.job);
   await worker.stop();

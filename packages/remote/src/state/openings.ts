@@ -2,7 +2,7 @@
  * The datasets, snapshots and stores that one session has opened. Opening one asks the server, so the result is cached.
  * Calls that share a cached entry keep their order.
  */
-import { HoldfastError } from "@holdfast/environment";
+import { errorClass, type ErrorClass, type ErrorOf } from "@holdfast/environment/internal";
 import {
   type Dataset,
   DatasetError,
@@ -19,14 +19,12 @@ import type { ServedVolume } from "./served-volume.ts";
 const KEPT_MAX = 256;
 
 /** A client has opened a dataset under a name that now leads to another one. */
-class ReplacedError extends HoldfastError<"ERR_HOLDFAST_DATASET_DESTROYED", { readonly dataset: string }> {
-  static override readonly name: string = "ReplacedError";
-
-  constructor(dataset: string) {
-    const message = `the dataset that was opened as "${dataset}" has been renamed or destroyed, so this call had no effect; open it again`;
-    super("ERR_HOLDFAST_DATASET_DESTROYED", "usage", message, { dataset });
-  }
-}
+interface ReplacedError extends ErrorOf<"ERR_HOLDFAST_DATASET_DESTROYED", { dataset: string }> {}
+const ReplacedError: ErrorClass<ReplacedError> = errorClass(
+  { name: "ReplacedError", code: "ERR_HOLDFAST_DATASET_DESTROYED", category: "usage" },
+  ({ dataset }) =>
+    `the dataset that was opened as "${dataset}" has been renamed or destroyed, so this call had no effect; open it again`,
+);
 
 /** The cache of the datasets, snapshots and stores that one client's session has opened. */
 export class Openings {
@@ -48,7 +46,7 @@ export class Openings {
     if (id === undefined) return this.#lookUp(name);
     return kept(this.#datasets, `${id} ${name}`, async () => {
       const dataset = await this.#volume.dataset(name);
-      if ((await dataset.info()).id !== id) throw new ReplacedError(name);
+      if ((await dataset.info()).id !== id) throw new ReplacedError({ dataset: name });
       return dataset;
     });
   }
@@ -60,9 +58,9 @@ export class Openings {
   async present(name: string, id: bigint | undefined): Promise<Dataset> {
     if (id === undefined) return await this.#volume.dataset(name);
     const dataset = await this.#volume.dataset(name).catch((error: unknown) => {
-      throw error instanceof DatasetError ? new ReplacedError(name) : error;
+      throw error instanceof DatasetError ? new ReplacedError({ dataset: name }) : error;
     });
-    if ((await dataset.info()).id !== id) throw new ReplacedError(name);
+    if ((await dataset.info()).id !== id) throw new ReplacedError({ dataset: name });
     return dataset;
   }
 

@@ -10,7 +10,7 @@
  * An error that concerns one request is sent to its member. A failure of the device or of background work ends the reign. Unanswered
  * requests then go to the next server, whose path to the device may be working.
  */
-import { copyBytes, HoldfastError, sleep } from "@holdfast/environment/internal";
+import { copyBytes, errorClass, type ErrorClass, type ErrorOf, sleep } from "@holdfast/environment/internal";
 import {
   rethrow,
   NOT_IDLE,
@@ -61,16 +61,11 @@ import type { ServerRoleOptions } from "./server-role-options.ts";
 const COUNTED_BLOCKS_MAX = 262_144n;
 
 /** The server has stopped. Pending requests go to the next one. */
-export class ServerStoppedError extends HoldfastError<
-  "ERR_HOLDFAST_SERVER_STOPPED",
-  { readonly term: bigint }
-> {
-  static override readonly name: string = "ServerStoppedError";
-
-  constructor(term: bigint) {
-    super("ERR_HOLDFAST_SERVER_STOPPED", "retry", `the server of term ${term} stopped`, { term });
-  }
-}
+export interface ServerStoppedError extends ErrorOf<"ERR_HOLDFAST_SERVER_STOPPED", { term: bigint }> {}
+export const ServerStoppedError: ErrorClass<ServerStoppedError> = errorClass(
+  { name: "ServerStoppedError", code: "ERR_HOLDFAST_SERVER_STOPPED", category: "retry" },
+  ({ term }) => `the server of term ${term} stopped`,
+);
 
 /**
  * The fewest spare extents with which a server hands its role over. Each new server uses one for its first commit, and
@@ -241,7 +236,7 @@ export class ServerRole {
   /** Ends the reign in order: records that this server has drained and left, then closes its sessions. */
   async resign(): Promise<void> {
     if (this.#isEnded) return;
-    const stopped = new ServerStoppedError(this.term);
+    const stopped = new ServerStoppedError({ term: this.term });
     this.#parts.membership.stopFencing();
     try {
       await this.#parts.terms.finish();
@@ -288,7 +283,7 @@ export class ServerRole {
   /** Resigns in favour of a voter while the own member goes on. `onEnded` gets {@link ServerStoppedError}, or the failure of the last commit. */
   async handOver(successor: bigint): Promise<void> {
     const { router, membership, terms, committer } = this.#parts;
-    const stopped = new ServerStoppedError(this.term);
+    const stopped = new ServerStoppedError({ term: this.term });
     this.#successor = successor;
     membership.stopFencing();
     try {
@@ -318,7 +313,7 @@ export class ServerRole {
 
   /** Ends the reign at once. */
   stop(): Promise<void> {
-    return this.#halt(new ServerStoppedError(this.term));
+    return this.#halt(new ServerStoppedError({ term: this.term }));
   }
 
   async #open(): Promise<void> {

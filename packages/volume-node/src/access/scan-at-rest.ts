@@ -31,7 +31,7 @@ export async function* pagesAtRest(scan: ScanAtRest): AsyncGenerator<readonly En
       await poll.look();
     }
   } catch (cause) {
-    throw poll !== undefined && cause instanceof NoRestError ? new ScanExpiredError({ cause }) : cause;
+    throw poll !== undefined && cause instanceof NoRestError ? new ScanExpiredError({}, { cause }) : cause;
   }
 }
 

@@ -169,10 +169,10 @@ export class CallWaits implements WaitObserver {
       [waitedMs, failedMs] = [waitedMs + POLL_MS.asked, cause === undefined ? 0 : failedMs + POLL_MS.asked];
       if (failedMs > this.#options.patienceMs + CLOSING_GRACE_MS) limit.abort(failed(cause));
       else if (oldest !== undefined && oldest.pollsCount * POLL_MS.asked > (member?.closeMs ?? Infinity))
-        limit.abort(new CloseTimeoutError(`waiting for ${oldest.obstacle.text}`, waitedMs));
+        limit.abort(new CloseTimeoutError({ step: `waiting for ${oldest.obstacle.text}`, waitedMs }));
     });
     const failed = (cause: unknown): Error =>
-      new CloseTimeoutError("waiting for the disk, which fails", waitedMs, { cause });
+      new CloseTimeoutError({ step: "waiting for the disk, which fails", waitedMs }, { cause });
     // A `ReopeningError` advises to try again later, but closing a handle cannot be repeated. So it is replaced by a
     // time-out error.
     const closed = withAnySignal([signal, limit.signal], close).catch((error: unknown) => {

@@ -7,7 +7,7 @@ export async function readAlone<T>(url: string, opening: Promise<T>): Promise<T>
   try {
     return await opening;
   } catch (cause) {
-    throw hasCode(cause, "ERR_HOLDFAST_NO_REST") ? new ReadingNeedsMemberError(url, { cause }) : cause;
+    throw hasCode(cause, "ERR_HOLDFAST_NO_REST") ? new ReadingNeedsMemberError({ url }, { cause }) : cause;
   }
 }
 
