@@ -15,7 +15,8 @@ export function errorCodes(files: readonly SourceFile[]): readonly Finding[] {
   return listed(files, {
     pages: [ERRORS_PAGE, PROTOCOL_ERRORS_PAGE],
     row: /^\| `(ERR_HOLDFAST_[A-Z0-9_]+)` \|/gm,
-    source: /"(ERR_HOLDFAST_[A-Z0-9_]*[A-Z0-9])"/g,
+    // A code is a string, or the key of a table.
+    source: /(?:"|^ +)(ERR_HOLDFAST_[A-Z0-9_]*[A-Z0-9])[":]/gm,
   });
 }
 
