@@ -62,7 +62,7 @@ test.each(blocksOf("yaml").filter((text) => text.includes("jobs:")))("jobs are r
 });
 
 test("the table has each field of a job", () => {
-  const [table = ""] = /^\| field \| option .*?\n\n/ms.exec(page) ?? [];
+  const [table = ""] = /^\| field \| purpose .*?\n\n/ms.exec(page) ?? [];
 
   expect(JOB_FIELDS.filter((field) => !table.includes(`\`${field}\``))).toEqual([]);
 });
