@@ -2,11 +2,13 @@ export { OPEN_SEGMENTS_MAX, type ReadCacheLimits } from "./caching/read-cache-bu
 export { CACHE_BYTES_MIN } from "./caching/read-cache-pool.ts";
 export type {
   AnyChange,
-  AnyDataset,
   BatchChanges,
-  DatasetChange,
   ViewChange,
-} from "./datasets/any-dataset.ts";
+  VolumeChange,
+  VolumeTransaction,
+} from "./datasets/across.ts";
+export type { AnyDataset, EncodedDataset } from "./datasets/any-dataset.ts";
+export type { DatasetOptions, IndependenceOptions } from "./datasets/guard.ts";
 export {
   DatasetReadOnlyError,
   type DatasetStateCode,
@@ -31,14 +33,12 @@ export type {
   Bytes,
   Change,
   ScanOptions as DatasetScanOptions,
-  DatasetTransaction,
   Entry,
   ItemRangeOptions,
   LostItems,
 } from "./types/items.ts";
 export type { DatasetDirectory, DatasetEditor, OpenedDataset } from "./ports/directory.ts";
 export { DatasetDestroyedError } from "./errors/dataset-errors.ts";
-export type { VolumeTransaction } from "./datasets/volume-transaction.ts";
 export {
   CommitQueueFullError,
   ConflictError,
@@ -86,7 +86,7 @@ export { PastItems } from "./past/past-items.ts";
 export type { PastWalk } from "./past/estimate.ts";
 export type { Past } from "./past/past.ts";
 export type { OpenedBase, PastDataset, PastPorts, WantedBase } from "./ports/past-ports.ts";
-export type { Snapshot } from "./past/snapshot.ts";
+export type { EncodedSnapshot, Snapshot } from "./datasets/snapshot.ts";
 export type {
   BookmarkInfo,
   ChangedEntry,
@@ -94,7 +94,6 @@ export type {
   ChangesOptions,
   DestroySnapshotOptions,
   IdentityOptions,
-  PastOptions,
   SnapshotInfo,
   SnapshotOptions,
 } from "./types/past.ts";
@@ -147,14 +146,6 @@ export {
 export { datasetRange, userKey, userKeyBytes } from "./keys/user-key.ts";
 export { type Codec, DecodingError, type Encoding } from "./values/codecs.ts";
 export { CounterError } from "./transactions/counter-steps.ts";
-export {
-  type ByteItems,
-  type EncodedChange,
-  EncodedDataset,
-  type EncodedTransaction,
-} from "./values/encoded-dataset.ts";
-export type { EncodedEntry } from "./values/decoding.ts";
-export type { EncodedSnapshot } from "./values/encoded-snapshot.ts";
 export { WatchExpiredError, type WatchExpiry } from "./errors/watch-errors.ts";
 export type { PlacedRow } from "./types/watch.ts";
 export type { LogSpan } from "./types/watch.ts";
@@ -162,5 +153,10 @@ export type { LogAnswer, LogProblem, WatchPorts } from "./ports/watch-ports.ts";
 export type { LogPosition } from "./types/watch.ts";
 export type { AbortOptions, Watcher, WatchEvent, WatchOptions } from "./types/watch.ts";
 export { type SegmentTarget, TABLE_SEGMENTS_MAX, writeSegments } from "./flushing/write-segments.ts";
-export type { PartOptions, TransactionPart } from "./types/transaction-part.ts";
-export type { VolumeChange } from "./datasets/catalog.ts";
+export type {
+  EncodedChange,
+  EncodedEntry,
+  EncodedTransaction,
+  PartOptions,
+  TransactionPart,
+} from "./types/item-types.ts";

@@ -22,12 +22,10 @@ export * from "./keys/lock-ranges.ts";
 export * from "./lifetimes/lifetime-arguments.ts";
 export { storedValueOf, userValueOf } from "./lifetimes/stored-value.ts";
 export type * from "./types/lifetimes.ts";
-export { type Codec, codecOf, DecodingError, type Encoding } from "./values/codecs.ts";
+export { type Codec, codecOf, DecodingError, encodeWith, type Encoding } from "./values/codecs.ts";
 export { checkStep, incrementTogether } from "./handles/counters.ts";
 export { CounterError } from "./transactions/counter-steps.ts";
 export * from "./values/decoding.ts";
-export * from "./values/encoded-dataset.ts";
-export * from "./values/encoded-snapshot.ts";
 export * from "./handles/ranges.ts";
 export { onBorrowing } from "@holdfast/segment/internal";
 export { MEMTABLE_BYTES_MAX, type WriteBudget } from "./flushing/memtables.ts";
@@ -39,7 +37,7 @@ export type { Past } from "./past/past.ts";
 export * from "./past/past-items.ts";
 export type * from "./past/estimate.ts";
 export type * from "./ports/past-ports.ts";
-export type { Snapshot } from "./past/snapshot.ts";
+export type { Snapshot } from "./datasets/snapshot.ts";
 export type * from "./types/past.ts";
 export type * from "./ports/item-store-ports.ts";
 export * from "./caching/read-cache.ts";
@@ -78,15 +76,19 @@ export { parsePosition } from "./watch/position.ts";
 export * from "./watch/when-aborted.ts";
 export type * from "./types/watch.ts";
 export * from "./datasets/catalog.ts";
-export { checkPromotion } from "./datasets/check-promotion.ts";
 export * from "./handles/dataset-arguments.ts";
 export * from "./errors/dataset-errors.ts";
 export { datasetOfItemLock, gateLockOf, itemLockOf } from "./keys/dataset-locks.ts";
 export type * from "./ports/directory.ts";
 export * from "./datasets/item-catalog.ts";
-export type * from "./datasets/any-dataset.ts";
-export { portOf } from "./datasets/handle-ports.ts";
-export { addProperties, allocateIds, readInfo, setProperties } from "./handles/directory-calls.ts";
+export * from "./datasets/across.ts";
+export * from "./datasets/any-dataset.ts";
+export * from "./datasets/dataset.ts";
+export * from "./datasets/guard.ts";
+export { changesOf, HANDLES, stepsOf } from "./datasets/handle.ts";
+export { keyCallsOf, partOf } from "./datasets/item-calls.ts";
+export * from "./datasets/member-items.ts";
+export type * from "./handles/items-port.ts";
 export { pastOf } from "./past/past.ts";
 export { watchDataset } from "./watch/watch-dataset.ts";
 export { deleteRemains } from "./store/remains.ts";
@@ -94,27 +96,12 @@ export { itemsOf, ownEntryOf, type Pages, pagesOf, type ScanWays } from "./scans
 export { isWaiting } from "./scans/short-scan.ts";
 export type { Row, RowCursor } from "./scans/visited-rows.ts";
 export { type DatasetReadView, takeReadView } from "./handles/dataset-read-view.ts";
-export { type DatasetIdentity, copyOf, DatasetPort } from "./handles/dataset-port.ts";
+export { type DatasetIdentity, copyOf, DatasetPort, writeChanges } from "./handles/dataset-port.ts";
 export { type PresentItems, readPresent } from "./handles/present-items.ts";
-export {
-  itemsOfCursor,
-  runAttempts,
-  type TransactionAttempt,
-  TransactionPort,
-} from "./handles/transaction-port.ts";
-export { partSignalOf, readWith } from "./handles/part-options.ts";
-export { openCursor, partOf, transactIn } from "./handles/transaction-part.ts";
-export type { VolumeTransaction } from "./datasets/volume-transaction.ts";
+export { runAttempts, type TransactionAttempt, TransactionPort } from "./handles/transaction-port.ts";
 export { planOf, scanOptionsOf, type ScanPlan } from "./handles/scan-options.ts";
-export { begun, Dataset, withDurability } from "./datasets/dataset.ts";
-export { type GatedCodec, VALUE_GATE } from "./values/value-gate.ts";
-export type {
-  Bytes,
-  Change,
-  DatasetTransaction,
-  Entry,
-  ScanOptions as DatasetScanOptions,
-} from "./types/items.ts";
+export type { ValueGate } from "./values/value-gate.ts";
+export type { Bytes, Change, Entry, ScanOptions as DatasetScanOptions } from "./types/items.ts";
 export type * from "./types/datasets.ts";
 export * from "./keys/dataset-names.ts";
 export {
@@ -128,19 +115,17 @@ export {
   TEMPORARY_SNAPSHOTS_MAX,
   temporarySnapshotName,
 } from "./keys/snapshot-limits.ts";
-export { CLONE_OPTIONS, ROLLBACK_OPTIONS } from "./past/restore.ts";
 export type * from "./types/restoring.ts";
 export { CallMeter, type EndedCall } from "./metering/call-meter.ts";
 export * from "./metering/tally.ts";
 export { lostItemsText } from "./errors/lost-items.ts";
 export { lostItemsOf } from "./damage/user-keys.ts";
 export { shownKey } from "./errors/shown-key.ts";
-export { Expectation, type Expected } from "./values/expectation.ts";
+export { Expectation, expectationOf, type Expected } from "./values/expectation.ts";
 export { encodeUserJson, parseJson } from "./values/json.ts";
 export { getterOf, hasHiddenFields, isPlain, kindOf } from "./values/kinds.ts";
 export { checkAwaited, type FieldPath, isThenable, placeOf } from "./values/slips.ts";
 export { type JournalGap, type SalvagedJournal, salvageJournal } from "./damage/salvage-journal.ts";
-export type * from "./values/item-calls.ts";
 export * from "./handles/call-procedure.ts";
 export type {
   EnclosedCall,
@@ -153,7 +138,7 @@ export type { Waker } from "./routing/wakes.ts";
 export * from "./ports/lane-frames.ts";
 export * from "./handles/lane-writes.ts";
 export type { Counted } from "./transactions/counter-steps.ts";
-export type { PartOptions, TransactionPart } from "./types/transaction-part.ts";
+export type * from "./types/item-types.ts";
 export type { DatasetStore } from "./datasets/dataset-store.ts";
 export {
   buildKeysOf,
@@ -186,4 +171,3 @@ export {
   WEIGHTS,
 } from "./metering/pending-calls.ts";
 export { encodeChanges, farTooLarge, leastWriteBytes, WriteSize } from "./writing/write-size.ts";
-export { writeBatch } from "./datasets/changes.ts";

@@ -1,11 +1,14 @@
 import { ASIDE_LEVEL, ManifestView } from "@holdfast/compaction/internal";
-import { BLOCK_BYTES, deviceWith, MIB, SILENT_LOGGER, utf8 } from "@holdfast/environment/internal";
+import { BLOCK_BYTES, deviceWith, MIB, utf8 } from "@holdfast/environment/internal";
 import { ManualClock, MemoryDevice } from "@holdfast/memory-ports";
 import { type SegmentRef, SegmentWriter, seqOfCuts } from "@holdfast/segment";
 import { expect, test } from "vitest";
 import { type ChangedEntry, PastItems, type PastPorts, userKey } from "../src/index.ts";
 import { Lifetimes } from "../src/lifetimes/lifetimes.ts";
-import { type DatasetPast, Past } from "../src/past/past.ts";
+import { Dataset } from "../src/datasets/dataset.ts";
+import type { DatasetStore } from "../src/datasets/dataset-store.ts";
+import { DatasetPort } from "../src/handles/dataset-port.ts";
+import { Past } from "../src/past/past.ts";
 
 type Row = readonly [key: string, cut: number, value?: string];
 
@@ -52,7 +55,7 @@ class Store {
   }
 
   /** A reader with empty caches. */
-  open(): DatasetPast {
+  open(): Dataset {
     const device = deviceWith(this.#device, {
       read: (offsetBytes, into) => {
         this.readBytes += into.length;
@@ -77,7 +80,7 @@ class Store {
       clock,
       check: () => {},
     });
-    return past.of({ id: 1n, name: "main" }, SILENT_LOGGER);
+    return new Dataset(new DatasetPort({ past } as DatasetStore, { id: 1n, name: "main" }));
   }
 }
 
@@ -128,7 +131,7 @@ test("rows of a received segment count with the cut of its reference", async () 
   expect(await listed(past.at("5").scan())).toEqual(["a=own", "b=own"]);
   expect(await listed(past.at("6").scan())).toEqual(["a=received"]);
   expect(await past.at("6").get("b")).toBeUndefined();
-  expect(await listed(past.changes({ from: "5", to: "6" }).entries())).toEqual(["a=received", "b"]);
+  expect(await listed(past.changes({ from: "5", to: "6" }))).toEqual(["a=received", "b"]);
 });
 
 test("a thousandth of the items, merged among older and newer ones, costs less than a tenth of the bytes (V12)", async () => {
@@ -139,16 +142,16 @@ test("a thousandth of the items, merged among older and newer ones, costs less t
   );
   store.commit(segment);
 
-  expect(await listed(store.open().changes({ from: "1", to: "2" }).entries())).toHaveLength(20);
+  expect(await listed(store.open().changes({ from: "1", to: "2" }))).toHaveLength(20);
   expect(store.readBytes).toBeLessThan((segment.extent.lengthBlocks * BLOCK_BYTES) / 10);
   store.readBytes = 0;
-  expect(await listed(store.open().changes({ from: "3", to: "4" }).entries())).toEqual([]);
+  expect(await listed(store.open().changes({ from: "3", to: "4" }))).toEqual([]);
   expect(store.readBytes).toBe(0);
-  expect(await store.open().changes({ from: "1", to: "2" }).estimate()).toEqual({
+  expect(await store.open().estimateChanges({ from: "1", to: "2" })).toEqual({
     itemCount: 20,
     sizeBytes: 20 * 107,
   });
-  expect((await store.open().changes({ to: "2" }).estimate()).itemCount / 10_000).toBeCloseTo(1, 1);
+  expect((await store.open().estimateChanges({ to: "2" })).itemCount / 10_000).toBeCloseTo(1, 1);
 });
 
 test("a segment of later writes is not opened (V12)", async () => {
@@ -160,7 +163,7 @@ test("a segment of later writes is not opened (V12)", async () => {
     ),
   );
 
-  expect(await listed(store.open().changes({ from: "1", to: "2" }).entries())).toEqual([]);
+  expect(await listed(store.open().changes({ from: "1", to: "2" }))).toEqual([]);
   expect(await listed(store.open().at("2").scan())).toEqual([]);
   expect(store.readBytes).toBe(0);
 });
@@ -205,9 +208,7 @@ test.each(["1", "2"])("a manifest from after the destruction of base %s is not r
     store.commit();
   };
 
-  await expect(listed(store.open().changes({ from: "#1", to: "2" }).entries())).rejects.toMatchObject(
-    DESTROYED,
-  );
+  await expect(listed(store.open().changes({ from: "#1", to: "2" }))).rejects.toMatchObject(DESTROYED);
 });
 
 test("a damaged segment ends the read, also while the manifest keeps changing", async () => {
@@ -229,7 +230,7 @@ test("changes fail at a damaged segment that was opened ahead, and do not end ea
   store.commit(first, second);
   store.overwrite(second);
 
-  await expect(listed(store.open().changes({ from: "1", to: "2" }).entries())).rejects.toMatchObject({
+  await expect(listed(store.open().changes({ from: "1", to: "2" }))).rejects.toMatchObject({
     code: "ERR_HOLDFAST_MANIFEST_DAMAGED",
   });
 });

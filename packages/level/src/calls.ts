@@ -10,8 +10,8 @@
 import { scheduler } from "node:timers/promises";
 import { type CallLine, WriteQueues } from "@holdfast/database";
 import type { Bytes, Change } from "@holdfast/item-store";
-import { portOf } from "@holdfast/item-store/internal";
-import { EncodingRecord, type FirstWrite, recordedOfPort } from "@holdfast/values";
+import { MemberItems, portOf } from "@holdfast/item-store/internal";
+import { EncodingRecord, type FirstWrite } from "@holdfast/values";
 import type { Connection } from "./connection.ts";
 import { hasCode, isFull, isTooLarge } from "./errors.ts";
 import { sizeOf } from "./formats.ts";
@@ -146,7 +146,7 @@ export class Calls {
   /** Another record refuses no write, because each call of Level may have an encoding of its own. */
   async #record(first: FirstWrite): Promise<void> {
     await this.connection.read((dataset) =>
-      new EncodingRecord(dataset.name, {}).record(recordedOfPort(portOf(dataset)), first),
+      new EncodingRecord(dataset.name, {}).record(new MemberItems(portOf(dataset)), first),
     );
     this.#hasRecorded = true;
   }

@@ -57,7 +57,7 @@ test("the values of a program's own encoding are not read without a codec", asyn
 
   await level.put("price", 110);
 
-  await expect(read("price")).rejects.toMatchObject({ cause: { code: "mistake.encoding" } });
+  await expect(read("price")).rejects.toMatchObject({ code: "mistake.encoding" });
 });
 
 test("one write of Level without options does not turn the numbers of a dataset into text", async () => {

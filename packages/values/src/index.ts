@@ -3,7 +3,6 @@ export {
   type Family,
   type FirstWrite,
   type RecordedDataset,
-  recordedOfPort,
 } from "./encodings/encoding-record.ts";
 export { encodingOf, type ValueEncoding } from "./encodings/encodings.ts";
 export { HandleEncoding, type HandleVolume } from "./encodings/handle-encoding.ts";

@@ -5,7 +5,7 @@ import { type OpenVolumeOptions, VOLUME_OPTIONS } from "./opening/options.ts";
 import { type AutomaticRemedy, Opening, type OpeningPlan } from "./opening/plan.ts";
 import { TermsRemedy } from "./opening/remedies/renew-terms.ts";
 import { Volume } from "./volume.ts";
-import { VolumeChecks } from "./mistakes/volume-checks.ts";
+import { guardOf } from "./mistakes/handle-guard.ts";
 import type { VolumePort } from "./volume-port.ts";
 
 export type { OpenVolumeOptions };
@@ -27,7 +27,7 @@ export type { OpenVolumeOptions };
  */
 export async function openVolume(url: string, given?: OpenVolumeOptions): Promise<Volume> {
   const port = await openByPlan(url, given);
-  return new Volume(port, new VolumeChecks({ location: port.device.url, format: port.member }));
+  return new Volume(port, guardOf({ location: port.device.url, format: port.member }));
 }
 
 /** Like {@link openVolume}, for Holdfast's own use. */

@@ -5,7 +5,12 @@
 import type { OpenedBlockDevice } from "@holdfast/block-device";
 import type { CheckOptions, CheckReport } from "@holdfast/check";
 import { optionsOf, signalOf, type SignalOptions } from "@holdfast/environment/internal";
-import { type DatasetPort, isCollection, readInfo, MAIN_DATASET_NAME } from "@holdfast/item-store/internal";
+import {
+  type DatasetPort,
+  isCollection,
+  MemberItems,
+  MAIN_DATASET_NAME,
+} from "@holdfast/item-store/internal";
 import type { Lock, LockOptions } from "@holdfast/lock-client";
 import { type CloseOptions, Member, type MemberCalls, ReadOnlyError } from "@holdfast/member/internal";
 import { ClosedError } from "@holdfast/volume";
@@ -66,7 +71,7 @@ export class VolumePort implements AsyncDisposable {
   async dataset(name: string = MAIN_DATASET_NAME, options?: SignalOptions): Promise<DatasetPort> {
     const found = await this.member.catalog.port(name, options);
     if (name !== MAIN_DATASET_NAME) return found;
-    this.#isMainPlain ||= !isCollection(await readInfo(found, options?.signal));
+    this.#isMainPlain ||= !isCollection(await new MemberItems(found).info(options?.signal));
     return this.#isMainPlain ? found : found.beside({ id: found.id, name, kind: "collection" });
   }
 

@@ -1,13 +1,21 @@
-/* The facade that `openVolume` returns. It adds the checks for mistakes to the port, and nothing of Holdfast reaches through it. */
+/* The facade that `openVolume` returns. It gives the handles of a program their guard, and nothing of Holdfast reaches through it. */
 import type { CheckOptions, CheckReport } from "@holdfast/check";
-import { cancellable, signalOf, type SignalOptions } from "@holdfast/environment/internal";
+import {
+  cancellable,
+  optionsOf,
+  settling,
+  signalOf,
+  type SignalOptions,
+} from "@holdfast/environment/internal";
 import type {
   AnyChange,
   BatchChanges,
   CreateDatasetOptions,
   DatasetInfo,
   DatasetInfosOptions,
+  DatasetOptions,
   DestroyDatasetOptions,
+  IndependenceOptions,
   ItemOwner,
   RenameDatasetOptions,
   SnapshotInfo,
@@ -15,7 +23,17 @@ import type {
   VolumeChange,
   VolumeTransaction,
 } from "@holdfast/item-store";
-import { addProperties, Dataset, portOf } from "@holdfast/item-store/internal";
+import {
+  Across,
+  acrossStore,
+  Dataset,
+  DATASET_OPTIONS,
+  type DatasetPort,
+  type Guard,
+  MemberItems,
+  portOf,
+  UNGUARDED,
+} from "@holdfast/item-store/internal";
 import type {
   LeaderOptions,
   ListLocksOptions,
@@ -32,15 +50,13 @@ import type {
   SpaceOptions,
   TuneChange,
 } from "@holdfast/member/internal";
-import type { RecordedDataset } from "@holdfast/values";
 import type { EndpointOptions, VolumeEndpoint } from "@holdfast/volume-endpoint";
 import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions } from "@holdfast/object-store";
 import type { ClientService, ServeClientsOptions } from "@holdfast/remote";
 import type { FenceReply, StatusReply, VolumeSpace, VolumeStatfs } from "@holdfast/volume";
 import type { VolumeBackupOptions } from "./checked-backup.ts";
 import type { GrowOptions, GrowReport } from "./growing/grow-options.ts";
-import type { IndependenceOptions } from "./mistakes/call-checks.ts";
-import { type DatasetOptions, datasetOptionsOf, type VolumeChecks } from "./mistakes/volume-checks.ts";
+import type { HandleGuard } from "./mistakes/handle-guard.ts";
 import type { Overview } from "./monitoring/overview.ts";
 import type { RepairOptions, RepairReport } from "./repairing/repair-types.ts";
 import { startClientService } from "./client-service.ts";
@@ -50,14 +66,16 @@ import type { VolumePort } from "./volume-port.ts";
 export class Volume implements AsyncDisposable {
   readonly #port: VolumePort;
   readonly #member: MemberCalls;
-  readonly #checks: VolumeChecks | undefined;
+  readonly #ofProgram: HandleGuard | undefined;
+  readonly #guard: Guard;
   #closing: Promise<void> | undefined;
 
-  /** @param checks - Given for a program. The volumes that Holdfast uses itself have none. */
-  constructor(port: VolumePort, checks?: VolumeChecks) {
+  /** @param guard - Given for a program. The volumes that Holdfast uses itself have none. */
+  constructor(port: VolumePort, guard?: HandleGuard) {
     this.#port = port;
     this.#member = port.member;
-    this.#checks = checks;
+    this.#ofProgram = guard;
+    this.#guard = guard ?? UNGUARDED;
   }
 
   /** The id of the volume. */
@@ -104,15 +122,13 @@ export class Volume implements AsyncDisposable {
    * @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_UNKNOWN`
    */
   async dataset(name?: string, options?: DatasetOptions): Promise<Dataset> {
-    const { independent, signal } = datasetOptionsOf(options);
-    const dataset = new Dataset(await this.#port.dataset(name, { signal }));
-    return (await this.#checks?.dataset(dataset, recordedOf, { independent, signal })) ?? dataset;
+    const own = optionsOf(options, DATASET_OPTIONS);
+    return await this.#handleOf(await this.#port.dataset(name, { signal: own.signal }), own);
   }
 
   /** Creates a dataset. @throws {@link DatasetError} `ERR_HOLDFAST_DATASET_EXISTS` */
   async createDataset(name: string, options?: CreateDatasetOptions): Promise<Dataset> {
-    const dataset = await this.#member.createDataset(name, options);
-    return (await this.#checks?.dataset(dataset, recordedOf)) ?? dataset;
+    return await this.#handleOf(portOf(await this.#member.createDataset(name, options)));
   }
 
   /** The datasets with their properties, each directly before those below it. @throws {@link DatasetError} when `under` is unknown. */
@@ -141,28 +157,23 @@ export class Volume implements AsyncDisposable {
   /** Permanently deletes a dataset and all its items. Its space is freed in the background. @throws {@link DatasetError} when it is unknown. */
   destroyDataset(name: string, options?: DestroyDatasetOptions): Promise<void> {
     const destroy = (): Promise<void> => this.#member.destroyDataset(name, options);
-    return this.#checks?.call("destroyDataset", options, destroy) ?? destroy();
+    return this.#guard.call("destroyDataset", undefined, () => this.#inTurn(options, destroy));
   }
 
   /** Like {@link Dataset.transaction}, over several datasets: `transaction.in(dataset)` reads and writes in one of them. */
   transaction<T>(run: (transaction: VolumeTransaction) => Promise<T>, options?: SignalOptions): Promise<T> {
-    const checks = this.#checks;
-    if (checks === undefined) return this.#member.transaction(run, options);
-    const body = checks.watched(run, (transaction) => checks.across(transaction), options);
-    return checks.call("transaction", options, () => this.#member.transaction(body, options));
+    return settling(() => this.#across().transaction(run, options));
   }
 
   /** Applies changes to several datasets atomically. */
   batch(changes: readonly VolumeChange[], options?: SignalOptions): Promise<void>;
-  /** Applies changes atomically to views, or to datasets that may belong to a member or to a client. */
+  /** Applies changes atomically to views. */
   batch<Values extends readonly unknown[]>(
     changes: BatchChanges<Values>,
     options?: SignalOptions,
   ): Promise<void>;
   batch(changes: readonly AnyChange[], options?: SignalOptions): Promise<void> {
-    const write = (own: readonly AnyChange[], given?: SignalOptions): Promise<void> =>
-      this.#member.batch(own, given);
-    return this.#checks?.batch(changes, options, write) ?? write(changes, options);
+    return settling(() => this.#across().batch(changes, options));
   }
 
   /** Names of all datasets, in order. */
@@ -177,13 +188,13 @@ export class Volume implements AsyncDisposable {
     options?: SnapshotOptions,
   ): Promise<readonly SnapshotInfo[]> {
     const take = (): Promise<readonly SnapshotInfo[]> => this.#member.snapshot(datasets, name, options);
-    return this.#checks?.inTurn(take, options) ?? take();
+    return this.#inTurn(options, take);
   }
 
   /** Opens a store of objects of any size, and creates it unless `create` is false. @throws {@link ObjectError} */
   objects(name: string, options?: ObjectStoreOptions & IndependenceOptions): Promise<ObjectStore> {
     const open = (own?: ObjectStoreOptions): Promise<ObjectStore> => this.#member.objects(name, own);
-    return this.#checks?.store(options, open) ?? open(options);
+    return this.#ofProgram?.store(options, open) ?? open(options);
   }
 
   /** All object stores, in the order of their names. */
@@ -194,7 +205,7 @@ export class Volume implements AsyncDisposable {
   /** Permanently deletes a store and its objects, and returns false if it did not exist. Its space is freed in the background. */
   dropObjectStore(name: string, options?: SignalOptions): Promise<boolean> {
     const drop = (): Promise<boolean> => this.#member.dropObjectStore(name, options);
-    return this.#checks?.call("dropObjectStore", options, drop) ?? drop();
+    return this.#guard.call("dropObjectStore", undefined, () => this.#inTurn(options, drop));
   }
 
   /**
@@ -325,18 +336,23 @@ export class Volume implements AsyncDisposable {
     return this.close();
   }
 
+  async #handleOf(port: DatasetPort, options?: DatasetOptions): Promise<Dataset> {
+    const items = new MemberItems(port);
+    return new Dataset(items, await this.#guard.dataset(items, options));
+  }
+
+  #across(): Across<MemberItems> {
+    return new Across(acrossStore(this.#port.joined().store), this.#guard);
+  }
+
+  #inTurn<R>(options: SignalOptions | undefined, work: () => Promise<R>): Promise<R> {
+    return this.#ofProgram?.afterHeld(options, work) ?? work();
+  }
+
   async #close(options: CloseOptions): Promise<void> {
-    const passed = this.#checks?.held.passed;
+    const passed = this.#ofProgram?.volume.held.passed;
     // Leaving reports a cancellation.
     if (passed !== undefined) await Promise.allSettled([cancellable(passed, options.signal, "closing")]);
     await this.#port.close(options);
   }
-}
-
-function recordedOf(dataset: Dataset): RecordedDataset {
-  return {
-    info: (options) => dataset.info(options),
-    count: (options) => dataset.count(options),
-    addProperties: (user, signal) => addProperties(portOf(dataset), user, signal),
-  };
 }

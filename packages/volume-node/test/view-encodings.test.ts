@@ -13,12 +13,11 @@ async function firstWrite(error: Error): Promise<string> {
     addProperties: () => Promise.reject(error),
   };
   const record = new EncodingRecord("main", {});
-  const encoding = new ViewEncoding("text", {
-    format: PRESENT_FORMAT,
-    dataset,
-    record,
-    location: "volume.hf",
-  });
+  const encoding = new ViewEncoding(
+    "text",
+    { port: dataset, record },
+    { format: PRESENT_FORMAT, location: "volume.hf" },
+  );
   encoding.encode("1.10");
   await encoding.beforeCommit(undefined);
   return "goes on";

@@ -8,7 +8,7 @@ import { inspect } from "node:util";
 import type { ContinuousBackup } from "@holdfast/backup";
 import { type FeedReader, type Happening, type Notebook, Workload } from "@holdfast/real-faults/workload";
 import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
-import { openByPlan, VolumeChecks, type VolumePort } from "@holdfast/volume-node";
+import { guardOf, openByPlan, type VolumePort } from "@holdfast/volume-node";
 import { HoldfastError, type Logger, Volume } from "holdfast";
 import type { Message, Order, Settings } from "./worker-protocol.ts";
 
@@ -105,7 +105,7 @@ async function backupOf(member: string, { backup, url }: Settings): Promise<Cont
 /** Works until the end of the run or the first error, and closes the volume. */
 async function live(port: VolumePort, member: string, settings: Settings): Promise<void> {
   // As `openVolume` makes it. The sender of the backup needs the port itself.
-  const volume = new Volume(port, new VolumeChecks({ location: settings.url, format: port.member }));
+  const volume = new Volume(port, guardOf({ location: settings.url, format: port.member }));
   const { name, timingFactor } = settings;
   const backup = await backupOf(member, settings);
   current = { volume, member };

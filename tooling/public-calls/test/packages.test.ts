@@ -445,13 +445,13 @@ describe("item-store", async () => {
     entryItemsBytesMax entrySizeBlocks halfOfEpoch hasUserKey lostItemsOf lostItemsText shownKey itemSizeBytes lockRangeOf partHas partLockName partOfLock
     keysOfSpan leadingKeys placeOfLock
     createOptionsOf deletedRangeOf itemRangeOf scanOptionsOf planOf checkStoredLength isWaiting itemsOf ownEntryOf pagesOf
-    changeInBytes isPlaceIn openCursor partOfView partSignalOf putOptionsOf readWith snapshotView isEntryWritten addProperties allocateIds readInfo setProperties
-    EncodedDataset checkLifetime storedValueOf userValueOf writeOptionsOf
+    isPlaceIn openCursor putOptionsOf isEntryWritten Across acrossStore AnyDataset MemberItems changesOf stepsOf
+    checkLifetime storedValueOf userValueOf writeOptionsOf
     ItemCatalog checkDatasetName datasetOfItemLock deleteRemains gateLockOf isDatasetName itemLockOf writeBanOf isWriteBan
     isShortOfSpace parseJournalHalf replayJournal salvageJournal verifyJournal visitItems writeSegments ReadCacheBudget ReadCachePool onBorrowing AttemptWeight PastItems unknownBase
-    begun checkIdCount checkPromotion checkSnapshotDatasets ownOptions ownStrictOptions propertiesOf wantedBase wantedSnapshot
-    checkAwaited codecOf countRange deleteRange encodeWith
-    portOf partOf scanPagesOf readPresent runAttempts itemsOfCursor TransactionPort decodeEntry decodeKey decodeLent decodeValue decodeValues decodeWatcher
+    checkIdCount checkSnapshotDatasets ownOptions propertiesOf wantedChanges wantedBase wantedSnapshot
+    checkAwaited codecOf deleteRange encodeWith
+    portOf partOf readPresent runAttempts TransactionPort decodeEntry decodeKey decodeLent decodeValue decodeValues decodeWatcher
     flushedCountAt hasValidEnd withDurability
     FrameReader callBytes decodeRequest decodeVerdicts encodeAnswer encodeRequest encodeVerdicts verdictsFor writeByLane
     areSnapshotsAllowed isTemporarySnapshot temporarySnapshotName
@@ -461,7 +461,7 @@ describe("item-store", async () => {
     Shortage hullOf keyName hasUserKeyAt userKeyAt userKeyLength
     isCopySnapshot isUnreadableJournal DecodedWatcher isCollection takeReadView
     beginningAgain missingValueIn buildKeysOf checkKeepable isValuesMark
-    DatasetPort copyOf pastOf transactIn watchDataset writeBatch collectionRefusal namesMark sparedBlocksMax
+    DatasetPort copyOf pastOf watchDataset writeChanges collectionRefusal namesMark sparedBlocksMax
   `,
   );
 });

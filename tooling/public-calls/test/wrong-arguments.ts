@@ -129,8 +129,19 @@ export function callsOf(exports: object): readonly string[] {
   return Object.entries(exports).flatMap(([name, value]: [string, unknown]) => {
     if (typeof value !== "function" || value.prototype instanceof Error) return [];
     if (!/^class\b/.test(Function.prototype.toString.call(value))) return [name];
-    return [name, ...methodsOf(name, value.prototype), ...methodsOf(name, value)];
+    return [
+      name,
+      ...prototypesOf(value).flatMap((holder) => methodsOf(name, holder)),
+      ...methodsOf(name, value),
+    ];
   });
+}
+
+/** The prototypes of a class, and of those that it extends. */
+function prototypesOf({ prototype }: Function): readonly object[] {
+  return prototype === undefined
+    ? []
+    : [prototype, ...prototypesOf(Object.getPrototypeOf(prototype.constructor))];
 }
 
 function methodsOf(name: string, holder: object): readonly string[] {

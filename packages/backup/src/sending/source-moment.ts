@@ -1,6 +1,6 @@
 /* A moment that the server holds for a sender, until the order ends. */
-import { invariant } from "@holdfast/environment";
 import { encodeJson } from "@holdfast/environment/internal";
+import { Dataset, DatasetPort } from "@holdfast/item-store/internal";
 import type { BackupParts, Member } from "@holdfast/member/internal";
 import type { KeptObject } from "@holdfast/object-store";
 import {
@@ -67,13 +67,9 @@ export class SourceMoment {
   /** The changed items of a dataset. */
   items(dataset: WrittenDataset): Pages {
     const { parts, signal } = this.#context;
-    const { past } = parts.member.store;
-    invariant(past !== undefined, "the store of a member has snapshots");
+    const items = new Dataset(new DatasetPort(parts.member.store, dataset, { log: parts.log }));
     const from = dataset.baseCut === undefined ? undefined : `#${backupBookmarkName(dataset.baseCut)}`;
-    return past
-      .of(dataset, parts.log)
-      .changes({ from, to: BACKUP_SNAPSHOT, toGuid: backupGuid(this.facts.cut), signal })
-      .pages();
+    return items.changePages({ from, to: BACKUP_SNAPSHOT, toGuid: backupGuid(this.facts.cut), signal });
   }
 
   /** The bytes of an object from `start` on. */

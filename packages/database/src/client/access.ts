@@ -16,8 +16,7 @@ import type {
   Writes,
 } from "@holdfast/collection";
 import { type Gathering, hasCode, KIB } from "@holdfast/environment/internal";
-import type { TransactionPart } from "@holdfast/item-store";
-import type { RemoteDataset } from "@holdfast/remote";
+import type { AnyDataset, TransactionPart } from "@holdfast/item-store";
 import { fixedAccess, joinedAccess } from "../collection/access.ts";
 import { readsOver, storeOver, writesOver } from "../collection/called-store.ts";
 import { type Boundary, plainCalls } from "../collection/calls.ts";
@@ -30,7 +29,7 @@ import { readAhead } from "./read-ahead.ts";
 /** An open collection of a client. */
 export interface ClientParts extends Boundary {
   readonly subject: Subject;
-  readonly dataset: RemoteDataset;
+  readonly dataset: AnyDataset;
   readonly line: CallLine;
 }
 

@@ -2,6 +2,7 @@
 import type { RecordWriter } from "@holdfast/collection";
 import { hasCode, signalOf, type SignalOptions } from "@holdfast/environment/internal";
 import {
+  AnyDataset,
   COLLECTION_DEFINITIONS,
   COLLECTION_PROPERTIES,
   type DatasetInfo,
@@ -10,9 +11,9 @@ import {
 } from "@holdfast/item-store/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import {
+  ClientItems,
   type Connection,
   findDataset,
-  RemoteDataset,
   type RemoteVolume,
   toWrite,
   watchItems,
@@ -59,7 +60,7 @@ async function reach(client: Client, own: Opening, create: boolean): Promise<Rea
   const isReadOnly = !client.connection.rights.allows(toWrite("dataset", name));
   const info = await openDataset(client, name, { create: create && !isReadOnly, signal });
   if (!isCollection(info)) throw plainRefusal(name);
-  const dataset = new RemoteDataset(client.connection, { name, id: info.id });
+  const dataset = new AnyDataset(new ClientItems(client.connection, { name, id: info.id }));
   const parts = {
     subject: subjectOf(name, client.connection),
     dataset,
@@ -103,7 +104,7 @@ async function reach(client: Client, own: Opening, create: boolean): Promise<Rea
   };
 }
 
-function shelfItemsOf(dataset: RemoteDataset, signal: AbortSignal | undefined): ShelfItems {
+function shelfItemsOf(dataset: AnyDataset, signal: AbortSignal | undefined): ShelfItems {
   const change = (write: (part: TransactionPart) => void, options?: SignalOptions): Promise<void> =>
     dataset.transaction(async (part) => {
       // The member refuses the writes of a transaction that has not read the definitions of the indexes.

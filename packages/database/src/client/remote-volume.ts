@@ -1,31 +1,23 @@
 /* The client that programs get. It adds collections to that of the package `remote`, which runs without Node.js. */
 import type { CollectionRehearsal, IndexDeclarations } from "@holdfast/collection";
+import { endsWithin, settling, signalOf, type SignalOptions } from "@holdfast/environment/internal";
 import {
-  checkFunction,
-  endsWithin,
-  settling,
-  signalOf,
-  type SignalOptions,
-} from "@holdfast/environment/internal";
-import { AttemptWeight } from "@holdfast/item-store/internal";
+  Across,
+  type AttemptGuard,
+  AttemptWeight,
+  type IndependenceOptions,
+  type VolumeTransaction,
+} from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import {
+  acrossClient,
+  type ClientItems,
   Connection,
   type ConnectOptions,
-  RemoteDataset,
-  type RemoteTransaction as DatasetsTransaction,
   RemoteVolume as DatasetsVolume,
   settingsOf,
 } from "@holdfast/remote";
-import type { RecordedDataset } from "@holdfast/values";
-import {
-  CallChecks,
-  clientPorts,
-  type DatasetOptions,
-  datasetOptionsOf,
-  type IndependenceOptions,
-  VolumeChecks,
-} from "@holdfast/volume-node";
+import { clientPorts, guardOf, type HandleGuard } from "@holdfast/volume-node";
 import { outcomeOfCall } from "../calls/call-errors.ts";
 import type { Checking } from "../collection/options.ts";
 import type {
@@ -66,49 +58,40 @@ export async function connect(
 export class RemoteVolume extends DatasetsVolume {
   readonly #connection: Connection;
   readonly #connectTimeoutMs: number;
-  readonly #checks: VolumeChecks;
+  readonly #guard: HandleGuard;
+  /** Its transactions wait for the writes to collections, and run again after the repair of an index. */
+  readonly #across: Across<ClientItems>;
   /** Undefined until a collection is opened, so that other clients do not pay for the call order. */
   #client: Client | undefined;
 
   /** @internal */
   constructor(connection: Connection, fsid: bigint, connectTimeoutMs: number) {
-    super(connection, fsid);
+    const [guard, port] = [guardOf({ location: "VOLUME", format: connection }), acrossClient(connection)];
+    super(connection, fsid, guard);
     this.#connection = connection;
-    this.#checks = new VolumeChecks({ location: "VOLUME", format: connection });
+    this.#guard = guard;
     this.#connectTimeoutMs = connectTimeoutMs;
-  }
-
-  override async dataset(name?: string, options?: DatasetOptions): Promise<RemoteDataset> {
-    const { independent, signal } = datasetOptionsOf(options);
-    return await this.#checks.dataset(await super.dataset(name, { signal }), recordedOf, {
-      independent,
-      signal,
-    });
-  }
-
-  override async createDataset(...call: Parameters<DatasetsVolume["createDataset"]>): Promise<RemoteDataset> {
-    return await this.#checks.dataset(await super.createDataset(...call), recordedOf);
+    const transaction: typeof port.transaction = (run, signal) =>
+      this.#afterWrites(() => withRepairs(() => port.transaction(run, signal), signal), signal);
+    this.#across = new Across({ ...port, transaction }, guard);
   }
 
   override destroyDataset(...call: Parameters<DatasetsVolume["destroyDataset"]>): Promise<void> {
-    return this.#checks.call("destroyDataset", call[1], () => super.destroyDataset(...call));
+    const destroy = (): Promise<void> => super.destroyDataset(...call);
+    return this.#guard.call("destroyDataset", undefined, () => this.#guard.afterHeld(call[1], destroy));
   }
 
   override objects(
     name: string,
     options?: Parameters<DatasetsVolume["objects"]>[1] & IndependenceOptions,
   ): ReturnType<DatasetsVolume["objects"]> {
-    return this.#checks.store(options, (own) => super.objects(name, own));
+    return this.#guard.store(options, (own) => super.objects(name, own));
   }
 
   override dropObjectStore(name: string, options?: SignalOptions): Promise<boolean> {
-    return this.#checks.call("dropObjectStore", options, () => super.dropObjectStore(name, options));
+    const drop = (): Promise<boolean> => super.dropObjectStore(name, options);
+    return this.#guard.call("dropObjectStore", undefined, () => this.#guard.afterHeld(options, drop));
   }
-
-  override batch: DatasetsVolume["batch"] = (
-    changes: Parameters<DatasetsVolume["batch"]>[0],
-    options?: SignalOptions,
-  ) => this.#checks.batch(changes, options, (own, given) => super.batch(own, given));
 
   /** Rehearses the pending migrations and the new indexes, gives each record to the validator, and writes nothing. */
   collection<
@@ -151,35 +134,27 @@ export class RemoteVolume extends DatasetsVolume {
     run: (transaction: RemoteTransaction) => Promise<T>,
     options?: SignalOptions,
   ): Promise<T> {
-    const checks = this.#checks;
-    const body = (inner: DatasetsTransaction): Promise<T> => {
+    const begin = (inner: VolumeTransaction, attempt: AttemptGuard): Promise<T> => {
       const weight = new AttemptWeight();
       const later = new LaterWork(weight);
-      return later
-        .behind(() => checks.run(run, transactionOf({ inner, later, checks }), options))
-        .finally(() => weight.end());
+      return later.behind(() => attempt.run(run, withCollections(inner, later))).finally(() => weight.end());
     };
-    return checks.call("transaction", options, async () => {
-      checkFunction("run", run);
-      const signal = signalOf(options);
-      const transact = (): Promise<T> => super.transaction(body, { signal });
-      return await this.#afterWrites(() => withRepairs(transact, signal), signal);
-    });
+    return this.#across.transaction(run, options, begin);
   }
 
   override async snapshot(
     ...call: Parameters<DatasetsVolume["snapshot"]>
   ): ReturnType<DatasetsVolume["snapshot"]> {
     // A validator's write would wait for this call, and this call for that write.
-    new CallChecks(this.#checks, { of: "volume" }).unconfined("snapshot");
-    return await this.#checks.inTurn(() => this.#afterWrites(() => super.snapshot(...call)), call[2]);
+    this.#guard.checks.unconfined("snapshot");
+    return await this.#guard.afterHeld(call[2], () => this.#afterWrites(() => super.snapshot(...call)));
   }
 
   /** Also finishes the writes to collections that were begun. */
   override async close(options?: SignalOptions): Promise<void> {
     const signal = signalOf(options);
     const begun = [
-      this.#checks.held.passed,
+      this.#guard.volume.held.passed,
       this.#client?.line.afterWrites(async () => {}, undefined),
     ].filter((one) => one !== undefined);
     if (begun.length > 0)
@@ -188,9 +163,9 @@ export class RemoteVolume extends DatasetsVolume {
   }
 
   async #open(checking: Checking): Promise<Record<string, unknown>> {
-    new CallChecks(this.#checks, { of: "volume" }).unconfined("collection");
+    this.#guard.checks.unconfined("collection");
     const code = await import("./open-collection.ts");
-    this.#client ??= clientOf(this, this.#connection, this.#checks);
+    this.#client ??= clientOf(this, this.#connection, this.#guard.volume);
     return await code.openCollections(this.#client, checking(code));
   }
 
@@ -203,42 +178,27 @@ export class RemoteVolume extends DatasetsVolume {
   }
 }
 
-function recordedOf(dataset: RemoteDataset): RecordedDataset {
-  return {
-    info: (options) => dataset.info(options),
-    count: (options) => dataset.count(options),
-    addProperties: (user, signal) => RemoteDataset.addProperties(dataset, user, signal),
-  };
-}
-
-function clientOf(volume: RemoteVolume, connection: Connection, surroundings: VolumeChecks): Client {
+function clientOf(
+  volume: RemoteVolume,
+  connection: Connection,
+  surroundings: Client["surroundings"],
+): Client {
   const reporter: Client["reporter"] = {
     run: (call, _counting, work) => outcomeOfCall(call, settling(work)),
   };
   return { volume, connection, line: new CallLine(), surroundings, reporter };
 }
 
-function transactionOf({
-  inner,
-  later,
-  checks,
-}: {
-  readonly inner: DatasetsTransaction;
-  readonly later: LaterWork;
-  readonly checks: VolumeChecks;
-}): RemoteTransaction {
+function withCollections(inner: VolumeTransaction, later: LaterWork): RemoteTransaction {
   // Each collection gets one handle for each run of the transaction, however often `in` is called, so that its index
   // definitions are read only once.
   const joined = new Map<object, unknown>();
-  const join = (collection: ClientJoinable<unknown>): unknown => {
-    joined.getOrInsertComputed(collection, () => collection[JOIN_CLIENT](inner, later));
-    return joined.get(collection);
-  };
-  const within = (items: Parameters<DatasetsTransaction["in"]>[0] | ClientJoinable<unknown>): unknown =>
-    isCollection(items) ? join(items) : checks.part(inner.in(items), items, transaction);
+  const within = (items: Parameters<VolumeTransaction["in"]>[0] | ClientJoinable<unknown>): unknown =>
+    isCollection(items)
+      ? joined.getOrInsertComputed(items, () => items[JOIN_CLIENT](inner, later))
+      : inner.in(items);
   // The cast is safe: each overload passes its argument to a function of the same type.
-  const transaction: RemoteTransaction = { in: within as RemoteTransaction["in"] };
-  return transaction;
+  return { in: within as RemoteTransaction["in"] };
 }
 
 function isCollection(items: unknown): items is ClientJoinable<unknown> {

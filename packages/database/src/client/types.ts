@@ -1,6 +1,6 @@
 /* The handles that a client has beyond those of the package `remote`. */
 import type { IndexDeclarations, KnownIndexes, RecordWriter } from "@holdfast/collection";
-import type { RemoteTransaction as DatasetsTransaction } from "@holdfast/remote";
+import type { VolumeTransaction } from "@holdfast/item-store";
 import type { Collection } from "../collection/types.ts";
 import type { LaterWork } from "../transactions/later-work.ts";
 import type { JOIN } from "../transactions/transaction-types.ts";
@@ -10,7 +10,7 @@ export const JOIN_CLIENT: unique symbol = Symbol("join a client's transaction");
 
 /** A collection of a client. `Calls` is the type that `in` returns for it. */
 export interface ClientJoinable<Calls> {
-  [JOIN_CLIENT](transaction: DatasetsTransaction, later: LaterWork): Calls;
+  [JOIN_CLIENT](transaction: VolumeTransaction, later: LaterWork): Calls;
 }
 
 /** A collection through a member. It has the calls of `Collection`. */
@@ -22,5 +22,5 @@ export interface RemoteCollection<
 
 /** A transaction over any datasets and collections of one client. */
 export interface RemoteTransaction {
-  readonly in: (<Calls>(collection: ClientJoinable<Calls>) => Calls) & DatasetsTransaction["in"];
+  readonly in: (<Calls>(collection: ClientJoinable<Calls>) => Calls) & VolumeTransaction["in"];
 }

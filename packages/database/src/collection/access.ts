@@ -11,19 +11,13 @@ import type {
 } from "@holdfast/collection";
 import { checkLive, Mutex, type MaybePromise } from "@holdfast/environment/internal";
 import {
-  copyOf,
-  countRange,
   type DatasetPort,
   type DatasetReadView,
-  itemsOf,
-  ownEntryOf,
-  partOf,
-  partSignalOf,
+  keyCallsOf,
+  MemberItems,
   type PresentItems,
   readPresent,
-  scanPagesOf,
   takeReadView,
-  transactIn,
   type TransactionPort,
 } from "@holdfast/item-store/internal";
 import { optionalRead } from "@holdfast/volume-node";
@@ -233,23 +227,20 @@ async function readTogether<R>(
   signal: AbortSignal | undefined,
 ): Promise<R> {
   if (dataset.live === undefined) return await body(readsOfPort(dataset));
-  return await transactIn(dataset, async (part) => await body(readsOver(part)), signal);
+  return await new MemberItems(dataset).transaction(
+    async (part) => await body(readsOver(keyCallsOf(part))),
+    signal,
+  );
 }
 
 function readsOfView({ getMany, rows }: DatasetReadView, within: TransactionPort): Reads {
   return {
-    ...readsOver(partOf(within)),
+    ...readsOver(keyCallsOf(within)),
     getMany,
     rows: (range, isPassing) => rows(storeRangeOf(range), isPassing),
   };
 }
 
 function readsOfPort(port: DatasetPort): Reads {
-  return readsOver({
-    get: async (key, options) => await port.view(key, copyOf, partSignalOf(options)),
-    getMany: async (keys, options) => await port.getMany(keys, partSignalOf(options)),
-    lifetime: (key, options) => port.lifetime(key, partSignalOf(options)),
-    scan: (range) => itemsOf(scanPagesOf(port, range, "lent"), ownEntryOf),
-    count: (range) => countRange(port, range),
-  });
+  return readsOver(keyCallsOf(new MemberItems(port)));
 }

@@ -2,20 +2,22 @@
 import type { CollectionStore, Item, Reads, Subject, Writes } from "@holdfast/collection";
 import { cancellable, checkLive, type SignalOptions } from "@holdfast/environment/internal";
 import {
+  type AnyDataset,
   COLLECTION_DEFINITIONS,
   COLLECTION_EDITION,
   decodeKey,
   type Entry,
   type ItemLifetime,
+  type Snapshot,
   type TransactionPart,
 } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { storeRangeOf } from "../items/key-bounds.ts";
 
 /** The reads of a dataset or a snapshot, with keys and values in bytes. */
-export interface ByteReads extends Pick<TransactionPart, "get" | "getMany" | "scan" | "count"> {
+export interface ByteReads extends Pick<Snapshot, "get" | "getMany" | "scan" | "count"> {
   /** Reads an item's remaining lifetime. Absent for a snapshot, which has no such call. */
-  readonly lifetime?: TransactionPart["lifetime"];
+  readonly lifetime?: AnyDataset["lifetime"];
 }
 
 /**

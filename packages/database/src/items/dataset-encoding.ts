@@ -3,18 +3,12 @@
  * every program opens `main`, also one that only takes locks and leaves the items to scripts.
  */
 import { HoldfastError } from "@holdfast/environment";
-import {
-  type DatasetIdentity,
-  type DatasetPort,
-  readInfo,
-  setProperties,
-} from "@holdfast/item-store/internal";
+import { type DatasetIdentity, type DatasetPort, MemberItems } from "@holdfast/item-store/internal";
 import {
   ENCODING_PROPERTY,
   EncodingRecord,
   HandleEncoding,
   type RecordedEncoding,
-  recordedOfPort,
   TOLD_TEXT,
   VALUES_PROPERTY,
 } from "@holdfast/values";
@@ -50,11 +44,7 @@ export class DatasetEncoding<T = unknown> {
   /** Makes the first value that is found through `dataset` wait for a new look at the record, which another process may have set. */
   guard(dataset: DatasetPort): DatasetPort {
     const { record } = this.codec;
-    if (record.isUnsettled)
-      dataset.valueGate = {
-        isClosed: () => record.isUnsettled,
-        open: (signal) => record.settle(recordedOfPort(dataset), { signal }),
-      };
+    if (record.isUnsettled) dataset.valueGate = record.gateOf(new MemberItems(dataset));
     return dataset;
   }
 
@@ -62,8 +52,7 @@ export class DatasetEncoding<T = unknown> {
   beforeCommit(signal: AbortSignal | undefined): Promise<void> | undefined {
     if (!this.codec.isUnconfirmed) return undefined;
     const { scope, dataset } = this.#parts;
-    const confirm = (items: DatasetPort): Promise<void> =>
-      this.codec.confirm(recordedOfPort(items), { signal });
+    const confirm = (items: DatasetPort): Promise<void> => this.codec.confirm(new MemberItems(items), signal);
     return scope.shared.recording.run(() => scope.shared.change(dataset, confirm, signal));
   }
 
@@ -76,12 +65,12 @@ export class DatasetEncoding<T = unknown> {
 
   async #tell(encoding: RecordedEncoding): Promise<void> {
     const { scope, dataset } = this.#parts;
-    const recordIfNew = async (items: DatasetPort): Promise<void> => {
-      const { user, isReceiving } = await readInfo(items, undefined);
+    const recordIfNew = async (port: DatasetPort): Promise<void> => {
+      const items = new MemberItems(port);
+      const { user, isReceiving } = await items.info(undefined);
       if (ENCODING_PROPERTY in user || isReceiving || (user[VALUES_PROPERTY] ?? encoding) !== encoding)
         return;
-      await setProperties(
-        items,
+      await items.setProperties(
         { user: { [ENCODING_PROPERTY]: encoding === "text" ? TOLD_TEXT : encoding } },
         undefined,
       );

@@ -28,7 +28,7 @@ export async function destroyWithLedger(
   const recursive =
     below.length === 1 &&
     !hasChildren &&
-    (await pastOf(await volume.dataset(name, { signal })).snapshots({ signal })).every(
+    (await pastOf(await volume.dataset(name, { signal })).snapshots(signal)).every(
       (snapshot) => top?.isReceiving === false && isCopySnapshot(snapshot.name),
     );
   try {

@@ -20,7 +20,6 @@ import {
 import {
   ABORT_OPTIONS,
   type AbortOptions,
-  allocateIds,
   type AllocateIdsOptions,
   type Bytes,
   checkIdCount,
@@ -37,6 +36,7 @@ import {
   expectationOf,
   IDS_OPTIONS,
   type ItemLifetime,
+  MemberItems,
   pastOf,
   type SnapshotInfo,
   type Watcher,
@@ -313,7 +313,7 @@ export class Items<T = unknown> {
     // A retry after rejoining is safe: it only leaves a gap in the ids.
     const { scope, dataset } = this.#parts;
     return await scope.write(() =>
-      scope.shared.change(dataset, (port) => allocateIds(port, count, own), own.signal),
+      scope.shared.change(dataset, (port) => new MemberItems(port).allocateIds(count, own), own.signal),
     );
   }
 
@@ -399,7 +399,7 @@ export class Items<T = unknown> {
   async snapshots(options?: SignalOptions): Promise<readonly SnapshotInfo[]> {
     const signal = signalOf(options);
     return await this.#parts.dataset.repeat(
-      async (port) => await pastOf(port).snapshots({ signal }),
+      async (port) => await pastOf(port).snapshots(signal),
       signal,
       this.#parts.scope,
     );

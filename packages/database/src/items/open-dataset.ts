@@ -7,7 +7,7 @@ import {
   COLLECTION_PROPERTIES,
   collectionRefusal,
   type DatasetPort,
-  readInfo,
+  MemberItems,
   type DatasetIdentity,
   type DatasetProperties,
   isCollection,
@@ -36,7 +36,7 @@ export async function openItems<T>(
   const { encoding, independent, signal } = options;
   return await scope.call(async () => {
     const parts = await openOwnItems(scope, name, options);
-    const { user } = await parts.dataset.repeat((port) => readInfo(port, signal), signal);
+    const { user } = await parts.dataset.repeat((port) => new MemberItems(port).info(signal), signal);
     const recorded = new DatasetEncoding(parts, encoding, user);
     const { codec } = recorded;
     const dataset = parts.dataset.derive(async (items) => recorded.guard(items));

@@ -1,7 +1,14 @@
 /* The snapshots of a database's dataset. A change that is retried after a rejoin may already have been made. */
-import { checkText, copyBytes, signalOf, type SignalOptions } from "@holdfast/environment/internal";
 import {
-  countRange,
+  checkText,
+  copyBytes,
+  type MaybePromise,
+  signalOf,
+  type SignalOptions,
+} from "@holdfast/environment/internal";
+import {
+  checkSnapshotName,
+  copyOf,
   type DatasetPort,
   type DatasetScanOptions,
   decodeEntry,
@@ -11,11 +18,14 @@ import {
   type EncodedEntry,
   type Entry,
   itemsOf,
+  MemberItems,
   type Pages,
   pastOf,
   refusalOf,
-  type Snapshot,
   type SnapshotInfo,
+  type SnapshotPort,
+  type WantedBase,
+  wantedSnapshot,
 } from "@holdfast/item-store/internal";
 import type { Lasting, Membership } from "@holdfast/volume-node";
 import { equalBytes } from "@holdfast/wire-format/internal";
@@ -41,12 +51,13 @@ export function takeSnapshot(
   let hasBegun = false;
   const take = async (dataset: DatasetPort, membership: Membership): Promise<SnapshotInfo> => {
     const find = async (): Promise<SnapshotInfo | undefined> =>
-      (await pastOf(dataset).snapshots({ signal })).find((snapshot) => snapshot.name === name);
+      (await pastOf(dataset).snapshots(signal)).find((snapshot) => snapshot.name === name);
     const found = await find();
     if (found !== undefined && hasBegun) return found;
     if (isDatabase === true && identity.kind === undefined) await checkHoldsData(dataset, membership, signal);
     hasBegun = found === undefined;
-    return await pastOf(dataset).snapshot(name, { signal });
+    checkSnapshotName("name", name);
+    return await pastOf(dataset).take(name, { signal });
   };
   return scope.write(() => line.read({}, () => scope.shared.change(lasting, take, signal), { signal }));
 }
@@ -61,7 +72,7 @@ async function checkHoldsData(
   const other =
     datasets.findLast((name) => name !== main.name && !isLedgerName(name)) ??
     (await member.objectStores({ signal }))[0]?.name;
-  if (other === undefined || (await countRange(main, { limit: 1, signal })) > 0) return;
+  if (other === undefined || (await new MemberItems(main).count({ limit: 1, signal })) > 0) return;
   const text =
     `covers only the dataset "main", which is empty, and not "${other}" or anything else in the database: call snapshot() on each collection or dataset, ` +
     'or db.backup(path) for everything; if "main" is meant, call it on db.dataset("main")';
@@ -75,11 +86,10 @@ export function rollBack(
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const { growth } = scope.shared;
-  return change(dataset, async (port) => await pastOf(port).rollback(name, { signal }), {
-    kind: "write",
-    growth,
-    signal,
-  });
+  const restore = async (port: DatasetPort): Promise<void> => {
+    await pastOf(port).restore(wanted(port, "snapshot", name), undefined, { signal });
+  };
+  return change(dataset, restore, { kind: "write", growth, signal });
 }
 
 /** Destroys a snapshot. */
@@ -90,30 +100,34 @@ export function destroySnapshot(
 ): Promise<void> {
   let guid: string | undefined;
   const destroy = async (dataset: DatasetPort): Promise<void> => {
-    const found = (await pastOf(dataset).snapshots({ signal })).find((snapshot) => snapshot.name === name);
+    const found = (await pastOf(dataset).snapshots(signal)).find((snapshot) => snapshot.name === name);
     // On a retry, a newer snapshot with the same name must not be destroyed.
     if (guid !== undefined && found?.guid !== guid) return;
     guid = found?.guid;
-    await pastOf(dataset).destroySnapshot(name, { signal });
+    await pastOf(dataset).destroy(wanted(dataset, "name", name), { signal });
   };
   return scope.write(() => scope.shared.change(lasting, destroy, signal));
 }
 
 /** Pins a snapshot by its GUID, because after a rejoin the name may refer to another snapshot. */
-export function lastingSnapshot({ dataset }: DatasetParts, name: string): Lasting<Snapshot> {
+export function lastingSnapshot({ dataset }: DatasetParts, name: string): Lasting<SnapshotPort> {
   checkText("snapshot", name);
   let guid: string | undefined;
   return dataset.derive(async (current) => {
-    const snapshot = pastOf(current).at(name, guid === undefined ? {} : { guid }, current.kind);
-    guid ??= (await snapshot.info()).guid;
+    const snapshot = pastOf(current).at(wanted(current, "snapshot", name, guid));
+    guid ??= (await snapshot.info(undefined)).guid;
     return snapshot;
   });
+}
+
+function wanted({ id, name }: DatasetPort, argument: string, text: string, guid?: string): WantedBase {
+  return wantedSnapshot({ id, name }, { argument, text, guid });
 }
 
 /** The items of a snapshot. */
 export class PastItems<T = unknown> {
   readonly #parts: ItemsParts<T>;
-  readonly #past: Lasting<Snapshot>;
+  readonly #past: Lasting<SnapshotPort>;
   readonly #reporter: CallReporter | undefined;
 
   static {
@@ -123,7 +137,7 @@ export class PastItems<T = unknown> {
   }
 
   /** @internal */
-  constructor(parts: ItemsParts<T>, past: Lasting<Snapshot>, reporter?: CallReporter) {
+  constructor(parts: ItemsParts<T>, past: Lasting<SnapshotPort>, reporter?: CallReporter) {
     this.#reporter = reporter;
     this.#parts = parts;
     this.#past = past;
@@ -137,7 +151,7 @@ export class PastItems<T = unknown> {
     return decodeValue(
       this.#parts.encoding,
       own,
-      await this.#read((past) => past.get(own, { signal }), signal),
+      await this.#read((past) => past.view(own, copyOf, signal), signal),
     );
   }
 
@@ -152,7 +166,7 @@ export class PastItems<T = unknown> {
     return decodeValues(
       this.#parts.encoding,
       own,
-      await this.#read((past) => past.getMany(own, { signal }), signal),
+      await this.#read((past) => past.getMany(own, signal), signal),
     );
   }
 
@@ -187,8 +201,8 @@ export class PastItems<T = unknown> {
     return await this.#read((past) => past.count(range), range.signal);
   }
 
-  #read<R>(work: (snapshot: Snapshot) => Promise<R>, signal: AbortSignal | undefined): Promise<R> {
-    return this.#past.repeat(work, signal, this.#parts.scope);
+  #read<R>(work: (snapshot: SnapshotPort) => MaybePromise<R>, signal: AbortSignal | undefined): Promise<R> {
+    return this.#past.repeat(async (past) => await work(past), signal, this.#parts.scope);
   }
 
   #scan<R>(
@@ -208,11 +222,11 @@ export class PastItems<T = unknown> {
  * A scan of a snapshot, which resumes after a rejoin. `snapshot` must give the same snapshot under each membership.
  * Within another call, `scope` is absent.
  */
-function lastingPastScan(snapshot: Lasting<Snapshot>, options: DatasetScanOptions, scope?: Scope): Pages {
-  const bound = (options.reverse ?? options.reverse) === true ? "to" : "from";
+function lastingPastScan(snapshot: Lasting<SnapshotPort>, options: DatasetScanOptions, scope?: Scope): Pages {
+  const bound = options.reverse === true ? "to" : "from";
   let missingCount = options.limit ?? Infinity;
   let last: Uint8Array | undefined;
-  async function* rest(items: Snapshot): Pages {
+  async function* rest(items: SnapshotPort): Pages {
     // A scan that resumes after a rejoin starts at the last key that it has yielded. Bounds are inclusive, so that key
     // comes again, unless its item has expired, and the limit allows for it.
     const left = last === undefined ? options : { ...options, [bound]: last, limit: missingCount + 1 };

@@ -44,7 +44,7 @@ import {
   type PutOptions,
   WEIGHT_BYTES,
   WEIGHTS,
-  writeBatch,
+  writeChanges,
   writeByLane,
 } from "@holdfast/item-store/internal";
 import { ReadOnlyError } from "@holdfast/member";
@@ -263,11 +263,9 @@ export class Writes<T> {
   deleteRange(given: ItemRangeOptions): Promise<number> {
     const options = deletedRangeOf(given);
     const { dataset } = this.#parts;
-    const pages = (scan?: DatasetScanOptions): Pages =>
-      // The cast is safe: `deleteRange` scans with the range options that it was given.
-      pagesOf(new LastingScan({ dataset }, scan as ItemRangeOptions, "omitted"));
+    const pages = (scan: DatasetScanOptions): Pages => pagesOf(new LastingScan({ dataset }, scan, "omitted"));
     const batch = (changes: readonly Change[]): Promise<void> => this.#deletePage(changes, options.signal);
-    return this.alone(options, () => deleteRange({ pages, batch }, options), options.signal);
+    return this.alone(options, () => deleteRange(options, pages, batch), options.signal);
   }
 
   /** Runs a write with exclusive access to its keys. `textLength` is the length of its value, if that is text. */
@@ -376,7 +374,7 @@ export class Writes<T> {
       (this.#counted === undefined && !page.every(({ key }) => isUtf8(encodeValue(key))))
     ) {
       const step = { parts: this.#parts, sizeBytes: page.length * ITEM_BYTES };
-      return await commitWrite(step, (port) => writeBatch(port, page, signal), signal);
+      return await commitWrite(step, (port) => writeChanges(port, page, signal), signal);
     }
     const changes = page.map(({ key }) => ({ key: utf8.decode(encodeValue(key)) }));
     const step = this.#blindStepOf(changes);

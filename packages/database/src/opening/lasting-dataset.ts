@@ -21,7 +21,7 @@ import {
   type Entry,
   pagesOf,
   scanOptionsOf,
-  writeBatch,
+  writeChanges,
   writeByLane,
 } from "@holdfast/item-store/internal";
 import {
@@ -71,7 +71,7 @@ export interface LastingDataset {
     durability?: Durability,
   ): Promise<R>;
   /**
-   * Like {@link write} with `writeBatch`, but on the fast path. The changes have no fields but `key` and
+   * Like {@link write} with `writeChanges`, but on the fast path. The changes have no fields but `key` and
    * `value`, and must stay unchanged.
    */
   batch(changes: readonly Change[], sizeBytes: number, durability?: Durability): Promise<void>;
@@ -208,7 +208,7 @@ class Handle implements LastingDataset {
 
   batch(changes: readonly Change[], sizeBytes: number, durability?: Durability): Promise<void> {
     return this.write(
-      (dataset) => writeByLane(dataset, changes, () => writeBatch(dataset, changes, undefined)),
+      (dataset) => writeByLane(dataset, changes, () => writeChanges(dataset, changes, undefined)),
       sizeBytes,
       durability,
     );

@@ -7,7 +7,7 @@ import {
   recordCap,
   VOLUME_OPTIONS,
 } from "@holdfast/volume-node";
-import { readInfo } from "@holdfast/item-store/internal";
+import { MemberItems } from "@holdfast/item-store/internal";
 import { BackupOption } from "../backup/backup-option.ts";
 import { outcomeOfCall } from "../calls/call-errors.ts";
 import { Database } from "../handle/database.ts";
@@ -149,7 +149,7 @@ async function openFound<T>(
  */
 async function refuseUnfinished(shared: SharedVolume, signal: AbortSignal | undefined): Promise<void> {
   const main = await shared.lasting.repeat(
-    async (volume) => await readInfo(await volume.dataset(), signal),
+    async (volume) => await new MemberItems(await volume.dataset()).info(signal),
     signal,
   );
   if (isUnfinishedCopy(main)) throw new LocationError(shared.found.url, "unfinished");

@@ -2,7 +2,7 @@
  * The calls of a transaction in one dataset. Each call is checked and encoded here, waits for earlier calls on its keys,
  * and goes to the store's current attempt. The calls are fields, so that a body may destructure them.
  */
-import { andThen, keepOutcome, type MaybePromise, settling, signalOf } from "@holdfast/environment/internal";
+import { andThen, type MaybePromise, settling, signalOf } from "@holdfast/environment/internal";
 import {
   checkStep,
   decodeEntry,
@@ -13,7 +13,6 @@ import {
   type EncodedEntry,
   encodeWith,
   type Entry,
-  itemsOfCursor,
   type PutOptions,
   type TransactionPort,
   userKeyBytes,
@@ -140,7 +139,7 @@ export class TransactionCalls<T> implements Transaction<T> {
     this.#write(async () => {
       const range = rangeOf(options);
       this.#enter("deleteRange", range, "both", options);
-      const deleted = this.#port.deleteRange(deletedRangeOf(range));
+      const deleted = this.#port.deleteKeysIn(deletedRangeOf(range));
       this.#run.written?.(deleted.then((keys) => keys.map((key) => decodeKey(userKeyBytes(key)))));
       return (await deleted).length;
     });
@@ -165,10 +164,7 @@ export class TransactionCalls<T> implements Transaction<T> {
   ): AsyncGenerator<R, void, void> {
     const range = rangeOf(options);
     this.#enter(call, range, "read", options);
-    return itemsOfCursor(
-      keepOutcome(() => this.#port.cursor(range)),
-      itemOf,
-    );
+    return this.#port.scan(range, itemOf);
   }
 
   #enter(call: keyof Transaction, keys: CallKeys, access: KeyAccess, options?: object): void {

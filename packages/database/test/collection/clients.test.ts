@@ -175,7 +175,9 @@ test("a collection commits together with the datasets of a transaction, or not a
   await expect(client.transaction(() => users.get("ada"))).rejects.toThrow("tx.in(collection)");
   await expect(users.update("ada", () => client.transaction(async () => ADA))).rejects.toThrow("forever");
   const other = await clientOf([await serve(volume)]);
-  await expect(other.transaction((tx) => tx.in(users).get("ada"))).rejects.toThrow("of this client");
+  await expect(other.transaction((tx) => tx.in(users).get("ada"))).rejects.toThrow(
+    "belongs to another volume",
+  );
 });
 
 test("a client has validators, migrations and snapshots", async () => {

@@ -3,6 +3,7 @@ import { EventEmitter, once } from "node:events";
 import { join } from "node:path";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder, useWorkplace } from "@holdfast/workplace";
+import { HANDLES } from "@holdfast/item-store/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { OpenOptions } from "../../src/index.ts";
 import { all, clientHere, openHere, rawText } from "../stage.ts";
@@ -122,7 +123,7 @@ test.each(["openVolume", "a client"])(
     await dataset.as("text").put("version", "1.10");
 
     expect(await db.get("version")).toBe("1.10");
-    await expect(dataset.as("json").get("version")).rejects.toMatchObject({ cause: REFUSED });
+    await expect(dataset.as("json").get("version")).rejects.toMatchObject(REFUSED);
     await expect(dataset.as("json").put("a", 1)).rejects.toMatchObject(REFUSED);
   },
 );
@@ -347,10 +348,12 @@ describe.each(["openVolume", "a client"])("a view of %s", (kind) => {
   test("is refused if another process records its encoding between its check and its record", async () => {
     const { db, owner } = await newStage();
     const dataset = await owner.dataset();
-    const [gate, info] = [new EventEmitter(), dataset.info.bind(dataset)];
+    const port = HANDLES.get(dataset)?.port;
+    if (port === undefined) throw new Error("the dataset has no port");
+    const [gate, info] = [new EventEmitter(), port.info.bind(port)];
     const [checked, mayRecord] = [once(gate, "checked"), once(gate, "record")];
-    dataset.info = async (options) => {
-      const found = await info(options);
+    port.info = async (signal) => {
+      const found = await info(signal);
       gate.emit("checked");
       await mayRecord;
       return found;
@@ -362,6 +365,6 @@ describe.each(["openVolume", "a client"])("a view of %s", (kind) => {
     gate.emit("record");
 
     expect(await written).toMatchObject([{ reason: REFUSED }]);
-    expect([await db.count(), (await info()).user["holdfast:values"]]).toEqual([1, "text"]);
+    expect([await db.count(), (await info(undefined)).user["holdfast:values"]]).toEqual([1, "text"]);
   });
 });

@@ -6,13 +6,13 @@ import {
   checkLive,
   checkSignal,
   checkText,
+  invariant,
   type Logger,
   optionsOf,
   signalOf,
   type SignalOptions,
   SILENT_LOGGER,
 } from "@holdfast/environment/internal";
-import { batchAcross } from "./changes.ts";
 import { Dataset } from "./dataset.ts";
 import { DatasetError } from "../errors/dataset-errors.ts";
 import { createOptionsOf } from "../handles/dataset-arguments.ts";
@@ -26,20 +26,10 @@ import type {
 } from "../types/datasets.ts";
 import { checkDatasetName, isDatasetName, MAIN_DATASET, MAIN_DATASET_NAME } from "../keys/dataset-names.ts";
 import type { DatasetDirectory } from "../ports/directory.ts";
-import { ItemCatalog } from "./item-catalog.ts";
 import { existenceOf } from "../handles/existence.ts";
-import type { VolumeTransaction } from "./volume-transaction.ts";
-import type { AnyChange } from "./any-dataset.ts";
-import type { Change } from "../types/items.ts";
 import type { DatasetStore } from "./dataset-store.ts";
-import { transactAcross } from "./transact-across.ts";
 import { isCollection } from "../keys/collection-mark.ts";
 import { DatasetPort } from "../handles/dataset-port.ts";
-
-/** One change in a batch over several datasets. */
-export interface VolumeChange extends Change {
-  readonly dataset: Dataset;
-}
 
 /** The datasets of one store. */
 export class Catalog {
@@ -50,7 +40,8 @@ export class Catalog {
   constructor(store: DatasetStore, log: Logger = SILENT_LOGGER) {
     this.#store = store;
     this.#log = log;
-    this.#directory = store.directory ?? new ItemCatalog(store);
+    invariant(store.directory !== undefined, "the store of a volume has a directory");
+    this.#directory = store.directory;
   }
 
   /**
@@ -148,19 +139,6 @@ export class Catalog {
     // Slashes are replaced for sorting. They sort after dots and dashes, which would put "a-b" between "a" and "a/b".
     const keyed = infos.map((info) => ({ info, key: info.name.replaceAll("/", " ") }));
     return keyed.sort((a, b) => (a.key < b.key ? -1 : 1)).map(({ info }) => info);
-  }
-
-  /** Like {@link Dataset.transaction}, over any datasets of this store. */
-  async transaction<T>(
-    run: (transaction: VolumeTransaction) => Promise<T>,
-    options?: SignalOptions,
-  ): Promise<T> {
-    return await transactAcross(this.#store, run, signalOf(options));
-  }
-
-  /** Like {@link Dataset.batch}, over any datasets of this store. */
-  async batch(changes: readonly AnyChange[], options?: SignalOptions): Promise<void> {
-    await batchAcross(this.#store, changes, signalOf(options));
   }
 
   #portOf(

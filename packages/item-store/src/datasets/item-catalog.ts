@@ -1,13 +1,12 @@
 /*
  * The catalog of format 1: items of dataset 0 that map names to numbers (docs/internals/protocols/datasets.md).
  *
- * A volume's catalog is read until it is migrated to the datasets tree. Only a store without a server still writes one.
+ * A volume's catalog is read until it is migrated to the datasets tree.
  */
 import { utf8 } from "@holdfast/environment";
 import { type StructCodec, struct, u64 } from "@holdfast/wire-format";
 import { Dataset } from "./dataset.ts";
-import { DatasetError } from "../errors/dataset-errors.ts";
-import type { CreateDatasetOptions, DatasetInfo, DatasetInfosOptions } from "../types/datasets.ts";
+import type { DatasetInfo, DatasetInfosOptions } from "../types/datasets.ts";
 import { MAIN_DATASET, MAIN_DATASET_NAME } from "../keys/dataset-names.ts";
 import type { DatasetDirectory } from "../ports/directory.ts";
 import type { DatasetStore } from "./dataset-store.ts";
@@ -32,7 +31,7 @@ const NEXT_KEY = Uint8Array.of(0);
 const ALL_NAMES = { from: "0", to: "{" };
 
 /** The catalog in the items of one store. */
-export class ItemCatalog implements DatasetDirectory {
+export class ItemCatalog implements Pick<DatasetDirectory, "find" | "list"> {
   readonly #items: Dataset;
 
   constructor(store: DatasetStore) {
@@ -55,32 +54,9 @@ export class ItemCatalog implements DatasetDirectory {
 
   /** The next unused dataset id. */
   async nextNumber(): Promise<bigint> {
-    return numberIn(await this.#items.get(NEXT_KEY));
+    const next = await this.#items.get(NEXT_KEY);
+    return next === undefined ? MAIN_DATASET + 1n : CatalogEntry.decode(next).id;
   }
-
-  async create(name: string, { properties, signal }: CreateDatasetOptions): Promise<bigint> {
-    if (name.includes("/") || properties !== undefined)
-      throw new RangeError("nested datasets and properties need the store of a member");
-    return await this.#items.transaction(
-      async (transaction) => {
-        if ((await transaction.get(name)) !== undefined)
-          throw new DatasetError("ERR_HOLDFAST_DATASET_EXISTS", name);
-        const id = numberIn(await transaction.get(NEXT_KEY));
-        transaction.put(NEXT_KEY, CatalogEntry.encode({ id: id + 1n }));
-        transaction.put(name, CatalogEntry.encode({ id }));
-        return id;
-      },
-      { signal },
-    );
-  }
-
-  editor(): never {
-    throw new TypeError("changing a dataset needs the store of a member");
-  }
-}
-
-function numberIn(next: Uint8Array | undefined): bigint {
-  return next === undefined ? MAIN_DATASET + 1n : CatalogEntry.decode(next).id;
 }
 
 function infoOf(name: string, id: bigint): DatasetInfo {

@@ -9,9 +9,9 @@ import { SHIPPED_BYTES_MAX } from "../ports/served-messages.ts";
 import type { Procedure, ProcedureItems, TextItem, TextRange, TextReads } from "../ports/procedure.ts";
 import type { Waker } from "../routing/wakes.ts";
 import { runAttempts, type TransactionAttempt, TransactionPort } from "./transaction-port.ts";
-import { partOf } from "./transaction-part.ts";
-import { codecOf } from "../values/codecs.ts";
-import { encodeWith } from "../values/encoded-dataset.ts";
+import { putOptionsOf } from "../lifetimes/lifetime-arguments.ts";
+import { scanOptionsOf } from "./scan-options.ts";
+import { codecOf, encodeWith } from "../values/codecs.ts";
 import { decodeEntry, decodeValues } from "../values/decoding.ts";
 
 /** The options of one call of the procedure. */
@@ -95,15 +95,14 @@ export function textReadsOf(source: TextSource): TextReads {
 
 /** The items of a procedure that runs within a transaction. */
 function procedureItemsOf(attempt: TransactionAttempt, port: DatasetPort): ProcedureItems {
-  const part = partOf(new TransactionPort(attempt, port));
+  const part = new TransactionPort(attempt, port);
   const text = codecOf<string>("text");
   return {
     nowMs: port.lifetimes.nowMs,
     useReserve: () => attempt.inner.useReserve?.(),
-    getMany: async (keys) => decodeValues(text, keys, await part.getMany(keys)),
-    scan: (range) => Array.fromAsync(part.scan(range), (entry) => decodeEntry(text, entry)),
-    put: (key, value, expiresMs) =>
-      part.put(key, encodeWith(text, value), expiresMs === undefined ? undefined : { expiresMs }),
+    getMany: async (keys) => decodeValues(text, keys, await part.getMany(keys, undefined)),
+    scan: (range) => part.page(scanOptionsOf(range), (entry) => decodeEntry(text, entry)),
+    put: (key, value, expiresMs) => part.put(key, encodeWith(text, value), putOptionsOf({ expiresMs })),
     delete: (key) => part.delete(key),
   };
 }

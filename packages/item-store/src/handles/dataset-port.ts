@@ -34,6 +34,7 @@ import type { Bytes, Change, Entry } from "../types/items.ts";
 import type { ItemLifetime } from "../types/lifetimes.ts";
 import type { Durability, Operation } from "../types/operation.ts";
 import type { ValueGate } from "../values/value-gate.ts";
+import { encodeChanges } from "../writing/write-size.ts";
 import { type DatasetExistence, duringAll, existenceOf } from "./existence.ts";
 import { pendingCalls, WEIGHTS } from "../metering/pending-calls.ts";
 import { readEach, readInIsolation } from "./get-many.ts";
@@ -349,6 +350,18 @@ export class DatasetPort {
       "an item has no key that anybody could name: scans leave it out",
     );
   }
+}
+
+/** Applies changes atomically. Their fields have been checked. */
+export async function writeChanges(
+  port: DatasetPort,
+  changes: readonly Change[],
+  signal: Signal,
+): Promise<void> {
+  await port.write(
+    encodeChanges(changes, (change) => port.operationOf(change)),
+    signal,
+  );
 }
 
 /** Writes inside the gates of the datasets. The values are copied first, because entering may have to wait. */

@@ -1,22 +1,10 @@
-/*
- * Scans, counts and deletes the items of a range, a page at a time.
- */
-import {
-  checkFunction,
-  HoldfastError,
-  keepOutcome,
-  type OptionChecks,
-  optionsOf,
-} from "@holdfast/environment/internal";
+/* Checks the options of counts and deletions, and deletes the items of a range, a page at a time. */
+import { checkFunction, HoldfastError, type OptionChecks, optionsOf } from "@holdfast/environment/internal";
 import { KEY_BYTES } from "@holdfast/wire-format/internal";
-import { beginningAgain } from "../scans/begin-again.ts";
-import { pagesOf } from "../scans/scan-steps.ts";
 import type { Change, Entry, ItemRangeOptions, ScanOptions } from "../types/items.ts";
-import type { DatasetPort } from "./dataset-port.ts";
-import { planOf, SCAN_OPTIONS, scanOptionsOf, type ScanPlan } from "./scan-options.ts";
+import { SCAN_OPTIONS } from "./scan-options.ts";
 import { ScanExpiredError } from "../errors/store-errors.ts";
 import { BATCH_KEY_BYTES } from "../types/operation.ts";
-import type { ByteCalls } from "../values/item-calls.ts";
 
 const RANGE_OPTIONS: OptionChecks<ItemRangeOptions> = { ...SCAN_OPTIONS, onProgress: checkFunction };
 
@@ -36,42 +24,19 @@ export function deletedRangeOf(given: ItemRangeOptions): ItemRangeOptions {
   return options;
 }
 
-/** See `Dataset.pages`. The options are read at once, and a wrong one is reported at the first step. */
-export function scanPagesOf(
-  port: DatasetPort,
-  options: ScanOptions | undefined,
-  values: ScanPlan["values"],
-): AsyncGenerator<readonly Entry[], void, void> {
-  const plan = keepOutcome(() => planOf(port.keys, scanOptionsOf(options), values));
-  return pagesOf({ tryAll: () => port.tryScan(plan()), pages: () => port.pages(plan()) });
-}
-
-/** See `Dataset.count`. */
-export async function countRange(port: DatasetPort, options: ItemRangeOptions | undefined): Promise<number> {
-  const { onProgress, ...scan } = itemRangeOf(options);
-  return await beginningAgain(async () => {
-    let count = 0;
-    for await (const page of scanPagesOf(port, scan, "counted")) {
-      count += page.length;
-      onProgress?.(count);
-    }
-    return count;
-  });
-}
-
-/** See `Dataset.deleteRange`. The pages need no values. */
+/** Deletes a checked range in many writes. Its pages need no values. */
 export async function deleteRange(
-  items: Pick<ByteCalls, "pages" | "batch">,
-  options: ItemRangeOptions,
+  { onProgress, ...scan }: ItemRangeOptions,
+  pagesOf: (scan: ScanOptions) => AsyncIterable<readonly Entry[]>,
+  write: (changes: readonly Change[]) => Promise<void>,
 ): Promise<number> {
-  const { onProgress, ...scan } = deletedRangeOf(options);
   let count = 0;
   for (;;) {
     try {
-      for await (const page of items.pages({ ...scan, limit: (scan.limit ?? Infinity) - count })) {
+      for await (const page of pagesOf({ ...scan, limit: (scan.limit ?? Infinity) - count })) {
         const outcomes = await Promise.allSettled(
           Array.from(deletionsOf(page), async (changes) => {
-            await items.batch(changes, { signal: scan.signal });
+            await write(changes);
             count += changes.length;
           }),
         );

@@ -18,13 +18,14 @@ import { type DatasetKeys, USER_KEY_BYTES_MAX } from "../keys/user-key.ts";
 /** A key of up to this length always fits, because a UTF-16 unit takes at most three bytes in UTF-8. */
 const SURELY_SHORT_LENGTH = Math.floor(USER_KEY_BYTES_MAX / 3);
 
-function checkBound(name: string, value: unknown): asserts value is Bytes {
+/** Accepts a key or a value of any length. */
+export function checkTextOrBytes(name: string, value: unknown): asserts value is Bytes {
   if (typeof value === "string") checkText(name, value);
   else checkBytes(name, value, "a string or a Uint8Array");
 }
 
 function checkKey(name: string, value: unknown): void {
-  checkBound(name, value);
+  checkTextOrBytes(name, value);
   if (value.length > 0 && value.length <= SURELY_SHORT_LENGTH) return;
   const { length } = ownBytes(name, value);
   if (length === 0 || length > USER_KEY_BYTES_MAX)
@@ -34,7 +35,7 @@ function checkKey(name: string, value: unknown): void {
 export const SCAN_OPTIONS: OptionChecks<ScanOptions> = {
   from: checkKey,
   to: checkKey,
-  prefix: checkBound,
+  prefix: checkTextOrBytes,
   limit: integerIn(0, Infinity),
   expectedItems: integerIn(1, Infinity),
   reverse: checkBoolean,

@@ -12,6 +12,7 @@ import {
   checkLive,
   copyBytes,
   invariant,
+  keepOutcome,
   sealedBytes,
   type MaybePromise,
   utf8,
@@ -33,6 +34,7 @@ import { CallOrder } from "./call-order.ts";
 import { copyOf, type DatasetPort, encodeBytes } from "./dataset-port.ts";
 import { type DatasetExistence, duringAll } from "./existence.ts";
 import { readEach } from "./get-many.ts";
+import type { PartPort } from "./items-port.ts";
 import { planOf, type ScanPlan } from "./scan-options.ts";
 import { isLive } from "./stores.ts";
 
@@ -128,7 +130,7 @@ export async function runAttempts<T>(
 }
 
 /** The reads and writes of one attempt of a transaction in one dataset. */
-export class TransactionPort {
+export class TransactionPort implements PartPort {
   readonly #attempt: TransactionAttempt;
   readonly #port: DatasetPort;
   #definitionsKey: Key | undefined;
@@ -212,8 +214,12 @@ export class TransactionPort {
     });
   }
 
+  async deleteRange(range: ItemRangeOptions): Promise<number> {
+    return (await this.deleteKeysIn(range)).length;
+  }
+
   /** Deletes the items of a range within the transaction, and resolves with their keys in the store's internal form. */
-  deleteRange(range: ItemRangeOptions): Promise<readonly Key[]> {
+  deleteKeysIn(range: ItemRangeOptions): Promise<readonly Key[]> {
     this.#checkWritable();
     const { inner, order } = this.#attempt;
     const plan = this.#planOf(range);
@@ -253,6 +259,12 @@ export class TransactionPort {
       items.push(...page.map((item) => itemOf(storedEntryOf(item))));
     await this.#attempt.order.after(() => this.#visit(plan, add));
     return items;
+  }
+
+  /** The transaction depends on each item that is yielded. An error is reported at the first step. */
+  scan<T>(range: ScanOptions, itemOf: (entry: Entry) => T): AsyncGenerator<T, void, void> {
+    const open = keepOutcome(() => this.cursor(range));
+    return itemsOfCursor(open, itemOf);
   }
 
   /** A cursor that begins at its first read. Its values are views of caches. */
@@ -340,8 +352,7 @@ export class TransactionPort {
   }
 }
 
-/** The items of a cursor, which `open` makes at the first step. The transaction depends on each item that is yielded. */
-export async function* itemsOfCursor<T>(
+async function* itemsOfCursor<T>(
   open: () => TransactionCursor<Entry>,
   itemOf: (entry: Entry) => T,
 ): AsyncGenerator<T, void, void> {

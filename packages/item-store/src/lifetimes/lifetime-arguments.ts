@@ -11,7 +11,6 @@ import {
   optionsOf,
   wrongType,
 } from "@holdfast/environment/internal";
-import type { Change } from "../types/items.ts";
 import type { LifetimeOptions, PutOptions, WriteOptions } from "../types/lifetimes.ts";
 
 /** The last time that a `Date` can hold. */
@@ -52,7 +51,10 @@ export function putOptionsOf(given: PutOptions | undefined): PutOptions {
 }
 
 /** @throws TypeError if a change has an unknown field. Without a value it may have only a key, so that a misnamed value does not delete it. */
-export function checkChangeFields(name: string, change: Change): void {
+export function checkChangeFields(
+  name: string,
+  change: { readonly value?: unknown; readonly dataset?: unknown },
+): void {
   if (change.value !== undefined) return checkUnknownFields(name, change, CHANGE_FIELDS);
   for (const field of Object.keys(change))
     if (field !== "key" && Reflect.get(change, field) !== undefined)

@@ -8,12 +8,15 @@ import {
   checkSignal,
   checkText,
   integerIn,
+  objectWith,
   type OptionChecks,
   optionsOf,
   outOfRange,
   ownBytes,
+  type SignalOptions,
   wrongType,
 } from "@holdfast/environment/internal";
+import type { WantedChanges } from "../handles/items-port.ts";
 import { SNAPSHOT_DATASETS_MAX } from "../keys/snapshot-limits.ts";
 import { SnapshotError } from "../errors/past-errors.ts";
 import type { PastDataset, WantedBase } from "../ports/past-ports.ts";
@@ -21,9 +24,9 @@ import type {
   ChangesOptions,
   DestroySnapshotOptions,
   IdentityOptions,
-  PastOptions,
   SnapshotOptions,
 } from "../types/past.ts";
+import type { CloneOptions, RollbackOptions } from "../types/restoring.ts";
 
 /** Characters in the name of a snapshot or a bookmark, and in the tag of a hold: each is part of a key in the server's tree. */
 export const SNAPSHOT_NAME_LENGTH_MAX = 160;
@@ -33,10 +36,9 @@ const NAME = /^[A-Za-z0-9](?:[A-Za-z0-9._: -]*[A-Za-z0-9._:-])?$/;
 
 const checkKeyBytes = (name: string, value: unknown): void => void ownBytes(name, value);
 
-export const PAST_OPTIONS: OptionChecks<PastOptions> = { signal: checkSignal };
-export const IDENTITY_OPTIONS: OptionChecks<IdentityOptions> = { ...PAST_OPTIONS, guid: checkGuid };
+export const IDENTITY_OPTIONS: OptionChecks<IdentityOptions> = { signal: checkSignal, guid: checkGuid };
 export const SNAPSHOT_OPTIONS: OptionChecks<SnapshotOptions> = {
-  ...PAST_OPTIONS,
+  signal: checkSignal,
   recursive: checkBoolean,
   ephemeral: checkBoolean,
 };
@@ -44,8 +46,10 @@ export const DESTROY_OPTIONS: OptionChecks<DestroySnapshotOptions> = {
   ...IDENTITY_OPTIONS,
   recursive: checkBoolean,
 };
-export const CHANGES_OPTIONS: OptionChecks<ChangesOptions> = {
-  ...PAST_OPTIONS,
+export const CLONE_OPTIONS: OptionChecks<CloneOptions> = { ...IDENTITY_OPTIONS, onProgress: checkFunction };
+export const ROLLBACK_OPTIONS: OptionChecks<RollbackOptions> = { ...CLONE_OPTIONS, demote: checkBoolean };
+const CHANGES_OPTIONS: OptionChecks<ChangesOptions> = {
+  signal: checkSignal,
   from: checkText,
   to: checkText,
   after: checkKeyBytes,
@@ -57,7 +61,7 @@ export const CHANGES_OPTIONS: OptionChecks<ChangesOptions> = {
 };
 
 /** A checked copy of a call's options. @throws {@link CancelledError} if its signal has aborted. */
-export function ownOptions<T extends PastOptions>(
+export function ownOptions<T extends SignalOptions>(
   given: T | undefined,
   checks: OptionChecks<T>,
   what: string,
@@ -65,15 +69,6 @@ export function ownOptions<T extends PastOptions>(
   const options = optionsOf(given, checks);
   checkLive(options.signal, what);
   return options;
-}
-
-/** Like {@link ownOptions}, for a call that cannot be undone: it refuses every unknown option. */
-export function ownStrictOptions<T extends PastOptions>(
-  given: T | undefined,
-  checks: OptionChecks<T>,
-  what: string,
-): T {
-  return ownOptions(optionsOf(given, checks), checks, what);
 }
 
 /** @throws RangeError unless a snapshot, a bookmark or a hold can have this name. */
@@ -120,6 +115,25 @@ export function wantedSnapshot(dataset: PastDataset, naming: Naming): WantedBase
       `${naming.argument} must name a snapshot: "${naming.text}" is a bookmark, which keeps no values`,
     );
   return base;
+}
+
+/** Checks and copies the options of a list of changes. */
+export function wantedChanges(dataset: PastDataset, given: ChangesOptions): WantedChanges {
+  objectWith()("options", given);
+  const options = ownOptions(given, CHANGES_OPTIONS, "listing the changes");
+  const { from, to, fromGuid, toGuid, after, prefix, limit = Infinity, onDamage, signal } = options;
+  if (from === undefined && fromGuid !== undefined)
+    throw new TypeError("options.fromGuid needs options.from");
+  return {
+    to: wantedSnapshot(dataset, { argument: "to", text: to, guid: toGuid }),
+    from:
+      from === undefined ? undefined : wantedBase(dataset, { argument: "from", text: from, guid: fromGuid }),
+    after: after === undefined ? undefined : ownBytes("after", after),
+    prefix: prefix === undefined ? undefined : ownBytes("prefix", prefix),
+    limit,
+    onDamage,
+    signal,
+  };
 }
 
 /** The error for a snapshot or a bookmark that does not exist. */

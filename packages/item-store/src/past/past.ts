@@ -1,38 +1,16 @@
-/*
- * The calls about snapshots, bookmarks and holds behind `Dataset`. Arguments are checked here; the server decides the rest.
- */
-import type { Logger } from "@holdfast/environment/internal";
-import { type DatasetPort, type HandleKind } from "../handles/dataset-port.ts";
-import { clone, rollback } from "./restore.ts";
-import type { CloneOptions, RollbackOptions } from "../types/restoring.ts";
-import { ScanPace } from "../scans/scan-pace.ts";
-import {
-  checkSnapshotDatasets,
-  checkSnapshotName,
-  DESTROY_OPTIONS,
-  IDENTITY_OPTIONS,
-  ownOptions,
-  ownStrictOptions,
-  PAST_OPTIONS,
-  SNAPSHOT_OPTIONS,
-  wantedBase,
-  wantedSnapshot,
-} from "./arguments.ts";
-import { ChangeList } from "./change-list.ts";
+/* The calls on the snapshots, bookmarks and holds of a store. The server decides what the handles have not checked. */
 import { SnapshotError } from "../errors/past-errors.ts";
+import type { DatasetPort } from "../handles/dataset-port.ts";
+import type { PastPort } from "../handles/items-port.ts";
+import type { PastDataset } from "../ports/past-ports.ts";
+import { ScanPace } from "../scans/scan-pace.ts";
+import type { SnapshotInfo, SnapshotOptions } from "../types/past.ts";
+import { checkSnapshotDatasets, checkSnapshotName, ownOptions, SNAPSHOT_OPTIONS } from "./arguments.ts";
+import { ChangeList } from "./change-list.ts";
 import type { PastItems } from "./past-items.ts";
-import type { PastDataset, PastPorts, WantedBase } from "../ports/past-ports.ts";
 import type { PastSources } from "./reading.ts";
-import { Snapshot } from "./snapshot.ts";
-import type {
-  BookmarkInfo,
-  ChangesOptions,
-  DestroySnapshotOptions,
-  IdentityOptions,
-  PastOptions,
-  SnapshotInfo,
-  SnapshotOptions,
-} from "../types/past.ts";
+import { restore } from "./restore.ts";
+import { SnapshotReads } from "./snapshot-reads.ts";
 
 /** Gives access to the snapshots, bookmarks and changes of all datasets in a store. */
 export class Past {
@@ -45,8 +23,28 @@ export class Past {
     this.#sources = { ...sources, pace: new ScanPace(), destroyedCount: 0 };
   }
 
-  of(dataset: PastDataset, log: Logger): DatasetPast {
-    return new DatasetPast(this.#sources, dataset, log);
+  of(port: DatasetPort): PastPort {
+    const sources = this.#sources;
+    const [{ ports }, dataset] = [sources, { id: port.id, name: port.name }];
+    return {
+      async take(name, options) {
+        const [own] = await ports.take([dataset], name, options);
+        if (own !== undefined) return own;
+        throw new SnapshotError("ERR_HOLDFAST_SNAPSHOT_DESTROYED", { dataset: dataset.name, name });
+      },
+      snapshots: (signal) => ports.snapshots(dataset, { signal }),
+      bookmarks: (signal) => ports.bookmarks(dataset, { signal }),
+      bookmark: (source, name, signal) => ports.bookmark(source, name, { signal }),
+      async destroy(base, options) {
+        await ports.destroy(base, options);
+        sources.destroyedCount += 1;
+      },
+      setHold: (snapshot, tag, isHeld, signal) =>
+        ports[isHeld ? "hold" : "release"](snapshot, tag, { signal }),
+      at: (snapshot) => new SnapshotReads(sources, snapshot, port),
+      changes: (wanted) => new ChangeList(sources, wanted),
+      restore: (snapshot, cloneName, options) => restore(sources, snapshot, cloneName, options),
+    };
   }
 
   /** Takes snapshots of several datasets at one moment. @param open - Resolves with the port of a dataset. */
@@ -73,109 +71,8 @@ export class Past {
 }
 
 /** The snapshots and bookmarks of a port's dataset. */
-export function pastOf({ store, id, name, log }: DatasetPort): DatasetPast {
-  if (!("past" in store && store.past instanceof Past))
-    throw new TypeError("snapshots need the store of a volume");
-  return store.past.of({ id, name }, log);
-}
-
-/** The snapshots and bookmarks of one dataset. `Dataset` documents the calls. */
-export class DatasetPast {
-  readonly #sources: PastSources;
-  readonly #ports: PastPorts;
-  readonly #dataset: PastDataset;
-  readonly #log: Logger;
-
-  constructor(sources: PastSources, dataset: PastDataset, log: Logger) {
-    this.#sources = sources;
-    this.#ports = sources.ports;
-    this.#dataset = dataset;
-    this.#log = log;
-  }
-
-  async snapshot(name: string, options?: SnapshotOptions): Promise<SnapshotInfo> {
-    checkSnapshotName("name", name);
-    const [own] = await this.#ports.take(
-      [this.#dataset],
-      name,
-      ownOptions(options, SNAPSHOT_OPTIONS, "taking the snapshot"),
-    );
-    if (own === undefined)
-      throw new SnapshotError("ERR_HOLDFAST_SNAPSHOT_DESTROYED", { dataset: this.#dataset.name, name });
-    return own;
-  }
-
-  snapshots(options?: PastOptions): Promise<readonly SnapshotInfo[]> {
-    return this.#ports.snapshots(this.#dataset, ownOptions(options, PAST_OPTIONS, "listing the snapshots"));
-  }
-
-  bookmarks(options?: PastOptions): Promise<readonly BookmarkInfo[]> {
-    return this.#ports.bookmarks(this.#dataset, ownOptions(options, PAST_OPTIONS, "listing the bookmarks"));
-  }
-
-  bookmark(text: string, name: string, options?: IdentityOptions): Promise<BookmarkInfo> {
-    const { guid, signal } = ownOptions(options, IDENTITY_OPTIONS, "making the bookmark");
-    const source = wantedBase(this.#dataset, { argument: "snapshot", text, guid });
-    return this.#ports.bookmark(
-      source,
-      wantedBase(this.#dataset, { argument: "name", text: name, guid }).name,
-      { signal },
-    );
-  }
-
-  destroySnapshot(text: string, options?: DestroySnapshotOptions): Promise<void> {
-    const own = ownStrictOptions(options, DESTROY_OPTIONS, "destroying the snapshot");
-    return this.#destroy(wantedSnapshot(this.#dataset, { argument: "name", text, guid: own.guid }), own);
-  }
-
-  destroyBookmark(text: string, options?: IdentityOptions): Promise<void> {
-    const { guid, signal } = ownStrictOptions(options, IDENTITY_OPTIONS, "destroying the bookmark");
-    return this.#destroy(
-      { ...wantedBase(this.#dataset, { argument: "name", text, guid }), kind: "bookmark" },
-      { signal },
-    );
-  }
-
-  hold(text: string, tag: string, options?: IdentityOptions): Promise<void> {
-    const { guid, signal } = ownOptions(options, IDENTITY_OPTIONS, "holding the snapshot");
-    checkSnapshotName("tag", tag);
-    return this.#ports.hold(wantedSnapshot(this.#dataset, { argument: "snapshot", text, guid }), tag, {
-      signal,
-    });
-  }
-
-  release(text: string, tag: string, options?: IdentityOptions): Promise<void> {
-    const { guid, signal } = ownOptions(options, IDENTITY_OPTIONS, "releasing the snapshot");
-    checkSnapshotName("tag", tag);
-    return this.#ports.release(wantedSnapshot(this.#dataset, { argument: "snapshot", text, guid }), tag, {
-      signal,
-    });
-  }
-
-  at(text: string, options?: IdentityOptions, kind?: HandleKind): Snapshot {
-    const { guid } = ownOptions(options, IDENTITY_OPTIONS, "the read");
-    return new Snapshot(
-      this.#sources,
-      wantedSnapshot(this.#dataset, { argument: "snapshot", text, guid }),
-      this.#log,
-      kind,
-    );
-  }
-
-  changes(options: ChangesOptions): ChangeList {
-    return new ChangeList(this.#sources, this.#dataset, options);
-  }
-
-  rollback(snapshot: string, options?: RollbackOptions): Promise<void> {
-    return rollback({ sources: this.#sources, dataset: this.#dataset, snapshot }, options);
-  }
-
-  clone(snapshot: string, newName: string, options?: CloneOptions): Promise<bigint> {
-    return clone({ sources: this.#sources, dataset: this.#dataset, snapshot }, newName, options);
-  }
-
-  async #destroy(base: WantedBase, options: SnapshotOptions): Promise<void> {
-    await this.#ports.destroy(base, options);
-    this.#sources.destroyedCount += 1;
-  }
+export function pastOf(port: DatasetPort): PastPort {
+  const { store } = port;
+  if ("past" in store && store.past instanceof Past) return store.past.of(port);
+  throw new TypeError("snapshots need the store of a volume");
 }

@@ -4,28 +4,16 @@
  * A rollback is a write: each key that was written since the snapshot gets its old value, or a deletion. Its cost is proportional to what
  * has changed. A clone is a copy, because each key contains the number of its dataset.
  */
-import { checkBoolean, checkFunction, invariant, type OptionChecks } from "@holdfast/environment/internal";
-import { checkDatasetName } from "../keys/dataset-names.ts";
+import { invariant } from "@holdfast/environment/internal";
 import { isSameValue } from "../reading/one-moment.ts";
-import { IDENTITY_OPTIONS, ownOptions, ownStrictOptions, wantedSnapshot } from "./arguments.ts";
 import { itemsOf, pastPages } from "./past-pages.ts";
-import type { PastDataset } from "../ports/past-ports.ts";
+import type { WantedBase } from "../ports/past-ports.ts";
 import { type PastSources, Reading } from "./reading.ts";
 import { datasetRange, USER_KEY_OFFSET, userKeyLength } from "../keys/user-key.ts";
-import type { CloneOptions, RollbackOptions, SortedRunItem } from "../types/restoring.ts";
+import type { RollbackOptions, SortedRunItem } from "../types/restoring.ts";
 
 /** The number of old values that are read concurrently. Each may have 1 MiB. */
 const READS_AT_ONCE = 32;
-
-export const CLONE_OPTIONS: OptionChecks<CloneOptions> = { ...IDENTITY_OPTIONS, onProgress: checkFunction };
-export const ROLLBACK_OPTIONS: OptionChecks<RollbackOptions> = { ...CLONE_OPTIONS, demote: checkBoolean };
-
-/** The snapshot that a call names. */
-export interface RestoreSource {
-  readonly sources: PastSources;
-  readonly dataset: PastDataset;
-  readonly snapshot: string;
-}
 
 /** The snapshot to read, with the ids of the source and the target dataset. */
 interface Walk {
@@ -35,24 +23,15 @@ interface Walk {
   readonly signal: AbortSignal | undefined;
 }
 
-/** See `Dataset.rollback`. */
-export async function rollback(source: RestoreSource, options?: RollbackOptions): Promise<void> {
-  await restore(source, undefined, ownStrictOptions(options, ROLLBACK_OPTIONS, "the rollback"));
-}
-
-/** See `Dataset.clone`. Resolves with the number of the new dataset. */
-export async function clone(source: RestoreSource, newName: string, options?: CloneOptions): Promise<bigint> {
-  checkDatasetName("newName", newName);
-  return await restore(source, newName, ownOptions(options, CLONE_OPTIONS, "the clone"));
-}
-
-async function restore(
-  { sources, dataset, snapshot }: RestoreSource,
+/** Makes a clone, or a rollback if `cloneName` is undefined. Resolves with the id of the dataset that was filled. */
+export async function restore(
+  sources: PastSources,
+  wanted: WantedBase,
   cloneName: string | undefined,
   options: RollbackOptions,
 ): Promise<bigint> {
   const { signal, onProgress, demote: isDemotion = false } = options;
-  const wanted = wantedSnapshot(dataset, { argument: "snapshot", text: snapshot, guid: options.guid });
+  const { dataset, name: snapshot } = wanted;
   const first = new Reading(sources, { to: wanted });
   const guid = await first.attempt(() => Promise.resolve(first.guid), signal);
   invariant(guid !== undefined, "a snapshot that was opened has a GUID");

@@ -1,7 +1,8 @@
 /* The port to the server's records of snapshots, and to the manifest. A base is a snapshot or a bookmark. */
 import type { ManifestView } from "@holdfast/compaction";
+import type { SignalOptions } from "@holdfast/environment";
 import type { Restore } from "../types/restoring.ts";
-import type { BookmarkInfo, PastOptions, SnapshotInfo, SnapshotOptions } from "../types/past.ts";
+import type { BookmarkInfo, SnapshotInfo, SnapshotOptions } from "../types/past.ts";
 
 /** A dataset: its number, and a name for messages. */
 export interface PastDataset {
@@ -34,12 +35,12 @@ export interface PastPorts {
     name: string,
     options: SnapshotOptions,
   ): Promise<readonly SnapshotInfo[]>;
-  snapshots(dataset: PastDataset, options: PastOptions): Promise<readonly SnapshotInfo[]>;
-  bookmarks(dataset: PastDataset, options: PastOptions): Promise<readonly BookmarkInfo[]>;
-  bookmark(source: WantedBase, name: string, options: PastOptions): Promise<BookmarkInfo>;
+  snapshots(dataset: PastDataset, options: SignalOptions): Promise<readonly SnapshotInfo[]>;
+  bookmarks(dataset: PastDataset, options: SignalOptions): Promise<readonly BookmarkInfo[]>;
+  bookmark(source: WantedBase, name: string, options: SignalOptions): Promise<BookmarkInfo>;
   destroy(base: WantedBase, options: SnapshotOptions): Promise<void>;
-  hold(snapshot: WantedBase, tag: string, options: PastOptions): Promise<void>;
-  release(snapshot: WantedBase, tag: string, options: PastOptions): Promise<void>;
+  hold(snapshot: WantedBase, tag: string, options: SignalOptions): Promise<void>;
+  release(snapshot: WantedBase, tag: string, options: SignalOptions): Promise<void>;
   /** Resolves with the number of the dataset that was filled. */
   restore(restore: Restore): Promise<bigint>;
   /** Waits until all items of the base are in segments. Resolves with undefined if the base does not exist. */

@@ -35,13 +35,6 @@ export interface ScanOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** The operations available in a transaction; see {@link Dataset.transaction}. */
-export interface DatasetTransaction {
-  get(key: Bytes): Promise<Uint8Array | undefined>;
-  put(key: Bytes, value: Bytes, options?: LifetimeOptions): void;
-  delete(key: Bytes): void;
-}
-
 /** An item returned by a scan. It belongs to the caller, but the items of one page share memory. */
 export interface ScanItem {
   readonly key: Key;

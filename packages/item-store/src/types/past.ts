@@ -1,6 +1,7 @@
 /*
  * Snapshots, bookmarks and changes as users see them.
  */
+import type { DatasetCallOptions } from "./datasets.ts";
 import type { Bytes, LostItems } from "./items.ts";
 import type { EntryLifetime } from "./lifetimes.ts";
 
@@ -26,20 +27,14 @@ export interface SnapshotInfo extends BookmarkInfo {
   readonly isEphemeral?: true;
 }
 
-/** Options of a call that waits for the server. */
-export interface PastOptions {
-  /** Cancels the wait. A change that was sent may still take effect. */
-  readonly signal?: AbortSignal | undefined;
-}
-
 /** Options of a call that names a snapshot or a bookmark. */
-export interface IdentityOptions extends PastOptions {
+export interface IdentityOptions extends DatasetCallOptions {
   /** The expected GUID. A snapshot or bookmark with another GUID counts as unknown, which guards against reuse of the name. */
   readonly guid?: string | undefined;
 }
 
 /** How to take a snapshot. */
-export interface SnapshotOptions extends PastOptions {
+export interface SnapshotOptions extends DatasetCallOptions {
   /** Includes all descendants of the dataset. */
   readonly recursive?: boolean | undefined;
   /** If true, the server destroys the snapshot when this member leaves or is evicted. Ephemeral snapshots are not replicated. */
@@ -50,7 +45,7 @@ export interface SnapshotOptions extends PastOptions {
 export interface DestroySnapshotOptions extends Omit<SnapshotOptions, "ephemeral">, IdentityOptions {}
 
 /** Which changes to list. */
-export interface ChangesOptions extends PastOptions {
+export interface ChangesOptions extends DatasetCallOptions {
   /** The starting point: a snapshot name, or "#" followed by a bookmark name. If omitted, all items of `to` are listed. */
   readonly from?: string | undefined;
   /** The later snapshot. */

@@ -8,9 +8,11 @@ import {
   objectWith,
   outOfRange,
   utf8,
+  wrongType,
 } from "@holdfast/environment/internal";
 import type { Bytes } from "../types/items.ts";
 import { encodeUserJson, parseJson } from "./json.ts";
+import { checkAwaited } from "./slips.ts";
 
 /** Turns values into bytes and back. */
 export interface Codec<T> {
@@ -60,4 +62,13 @@ export function codecOf<T>(encoding: Encoding<T>): Codec<T> {
   if (typeof encoding === "string") throw outOfRange("encoding", '"text", "json" or a codec', encoding);
   objectWith("encode", "decode")("encoding", encoding);
   return encoding;
+}
+
+/** The bytes of a value. @throws TypeError if the codec gives none. */
+export function encodeWith<T>(codec: Codec<T>, value: T): Bytes {
+  checkAwaited("value", value);
+  const bytes: Bytes | undefined = codec.encode(value);
+  // Undefined is rejected, because a batch would treat it as a deletion.
+  if (bytes === undefined) throw wrongType("the result of encode", "a string or a Uint8Array", bytes);
+  return bytes;
 }

@@ -2,18 +2,12 @@
 import { copyBytes, utf8 } from "@holdfast/environment/internal";
 import { shownKey } from "../errors/shown-key.ts";
 import type { Bytes, Entry } from "../types/items.ts";
-import type { EntryLifetime } from "../types/lifetimes.ts";
+import type { EncodedEntry } from "../types/item-types.ts";
 import type { Watcher, WatchEvent } from "../types/watch.ts";
 import { DecodedWatcher } from "../watch/decoded-watcher.ts";
 import { type Codec, DecodingError } from "./codecs.ts";
 
 type Value = Uint8Array | undefined;
-
-/** One item of a view. */
-export interface EncodedEntry<T> extends EntryLifetime {
-  readonly key: string;
-  readonly value: T;
-}
 
 /** Decodes a value that the codec may keep. */
 export function decodeValue<T>(codec: Codec<T>, key: Bytes, value: Value): T | undefined {
@@ -26,7 +20,7 @@ export function decodeValue<T>(codec: Codec<T>, key: Bytes, value: Value): T | u
 
 export function decodeValues<T>(
   codec: Codec<T>,
-  keys: readonly string[],
+  keys: readonly Bytes[],
   values: readonly Value[],
 ): (T | undefined)[] {
   return values.map((value, index) => decodeValue(codec, keys[index] ?? "", value));

@@ -5,7 +5,7 @@
  */
 import { copyBytes, ownBytes } from "@holdfast/environment/internal";
 import { equalBytes } from "@holdfast/wire-format/internal";
-import type { Codec } from "./codecs.ts";
+import { type Codec, encodeWith } from "./codecs.ts";
 import { type Likeness, likenessOf } from "./same-value.ts";
 
 /** The calls of a store that compares only bytes, for one key and one new value. */
@@ -20,6 +20,16 @@ export interface Expected {
   isMetBy(stored: Uint8Array | undefined): boolean;
   /** Swaps if the item holds the expected value. */
   swapIn(store: ByteSwap): Promise<boolean>;
+}
+
+/** Wraps the expected value of `compareAndSet`; undefined means that the item must be missing. */
+export function expectationOf<T>(codec: Codec<T>, expected: T | undefined): Expected | undefined {
+  if (expected === undefined) return undefined;
+  try {
+    return new Expectation(codec, encodeWith(codec, expected));
+  } catch (refusal) {
+    return new UnwritableExpectation(codec, { expected, refusal });
+  }
 }
 
 /** An expected value. It is kept in bytes, so the caller may change its object after the call. */
@@ -85,7 +95,7 @@ export class Expectation<T> implements Expected {
  * An expected value that its codec cannot encode, but may have decoded, such as JSON with a number that became Infinity or with very
  * deep nesting. Unless the item holds that value, the caller gets the encoding error.
  */
-export class UnwritableExpectation<T> implements Expected {
+class UnwritableExpectation<T> implements Expected {
   readonly #codec: Codec<T>;
   readonly #given: { readonly expected: T; readonly refusal: unknown };
 

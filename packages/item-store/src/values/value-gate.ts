@@ -7,10 +7,15 @@ export interface ValueGate {
   open(signal: AbortSignal | undefined): Promise<void>;
 }
 
-/** The key under which a view finds the gate of its codec. */
-export const VALUE_GATE: unique symbol = Symbol("value gate");
-
 /** The codec of a view. */
 export interface GatedCodec<T> extends Codec<T> {
-  readonly [VALUE_GATE]?: ValueGate;
+  readonly gate?: ValueGate;
+}
+
+/** Call it after a value was found. Undefined if the value may be decoded now. Otherwise it resolves when it may. */
+export function settled(
+  { gate }: GatedCodec<unknown>,
+  signal: AbortSignal | undefined,
+): Promise<void> | undefined {
+  return gate?.isClosed() === true ? gate.open(signal) : undefined;
 }

@@ -8,7 +8,7 @@ import {
   DatasetReadOnlyError,
   type OpenedBase,
   type PastDataset,
-  type PastOptions,
+  type DatasetCallOptions,
   type PastPorts,
   SnapshotError,
   type SnapshotInfo,
@@ -82,15 +82,15 @@ export class SnapshotClient implements PastPorts {
     );
   }
 
-  async snapshots(dataset: PastDataset, { signal }: PastOptions): Promise<readonly SnapshotInfo[]> {
+  async snapshots(dataset: PastDataset, { signal }: DatasetCallOptions): Promise<readonly SnapshotInfo[]> {
     return snapshotsIn(await this.#list(dataset, signal));
   }
 
-  async bookmarks(dataset: PastDataset, { signal }: PastOptions): Promise<readonly BookmarkInfo[]> {
+  async bookmarks(dataset: PastDataset, { signal }: DatasetCallOptions): Promise<readonly BookmarkInfo[]> {
     return bookmarksIn(await this.#list(dataset, signal));
   }
 
-  async bookmark(base: WantedBase, label: string, { signal }: PastOptions): Promise<BookmarkInfo> {
+  async bookmark(base: WantedBase, label: string, { signal }: DatasetCallOptions): Promise<BookmarkInfo> {
     const [made] = bookmarksIn(await this.#label({ command: SnapshotCommand.bookmark, base, label }, signal));
     if (made === undefined)
       throw new SnapshotError("ERR_HOLDFAST_SNAPSHOT_DESTROYED", {
@@ -110,11 +110,11 @@ export class SnapshotClient implements PastPorts {
     accepted(SnapshotReply.decode(body), { command, base });
   }
 
-  async hold(base: WantedBase, label: string, { signal }: PastOptions): Promise<void> {
+  async hold(base: WantedBase, label: string, { signal }: DatasetCallOptions): Promise<void> {
     await this.#label({ command: SnapshotCommand.hold, base, label }, signal);
   }
 
-  async release(base: WantedBase, label: string, { signal }: PastOptions): Promise<void> {
+  async release(base: WantedBase, label: string, { signal }: DatasetCallOptions): Promise<void> {
     await this.#label({ command: SnapshotCommand.release, base, label }, signal);
   }
 

@@ -19,6 +19,10 @@ import {
 import {
   type AnyChange,
   type BatchChanges,
+  Across,
+  acrossStore,
+  type MemberItems,
+  UNGUARDED,
   Catalog,
   type CreateDatasetOptions,
   type Dataset,
@@ -136,6 +140,7 @@ export class Member {
   >;
   /** The datasets, also for the layers that stand on their ports. */
   readonly catalog: Catalog;
+  readonly #across: Across<MemberItems>;
   readonly #parts: MemberParts;
   readonly #space: SpaceReader;
   #closing: Promise<void> | undefined;
@@ -160,6 +165,7 @@ export class Member {
     this.damage = parts.damage;
     this.receiving = parts.runs.receiving;
     this.catalog = new Catalog(store, parts.log);
+    this.#across = new Across(acrossStore(store), UNGUARDED);
   }
 
   /**
@@ -269,18 +275,18 @@ export class Member {
 
   /** Like {@link Dataset.transaction}, over several datasets: `transaction.in(dataset)` reads and writes in one of them. */
   transaction<T>(run: (transaction: VolumeTransaction) => Promise<T>, options?: SignalOptions): Promise<T> {
-    return this.catalog.transaction(run, options);
+    return this.#across.transaction(run, options);
   }
 
   /** Applies changes to several datasets atomically. */
   batch(changes: readonly VolumeChange[], options?: SignalOptions): Promise<void>;
-  /** Applies changes atomically to views, or to datasets that are typed as either a member's or a client's. */
+  /** Applies changes atomically to views. */
   batch<Values extends readonly unknown[]>(
     changes: BatchChanges<Values>,
     options?: SignalOptions,
   ): Promise<void>;
   batch(changes: readonly AnyChange[], options?: SignalOptions): Promise<void> {
-    return this.catalog.batch(changes, options);
+    return this.#across.batch(changes, options);
   }
 
   /** Names of all datasets. */

@@ -151,29 +151,6 @@ test("a catalog that a program makes over a member's store has the volume's data
   expect(await world.finish(member.datasets())).toEqual(["main", "own"]);
 });
 
-test("a catalog over a store without a server keeps its names as items", async () => {
-  const {
-    world,
-    member: { store },
-  } = await stage();
-  const catalog = new Catalog({
-    get: store.get.bind(store),
-    view: store.view.bind(store),
-    tryGet: store.tryGet.bind(store),
-    scan: store.scan.bind(store),
-    transact: store.transact.bind(store),
-    transaction: store.transaction.bind(store),
-  });
-
-  for (const name of ["b", "a"])
-    await world.finish(catalog.create(name).then((dataset) => dataset.put("k", name)));
-
-  expect(await world.finish(catalog.list())).toEqual(["a", "b", "main"]);
-  expect(textOf(await world.finish(catalog.open("b").then((dataset) => dataset.get("k"))))).toBe("b");
-  await expect(world.finish(catalog.create("a"))).rejects.toMatchObject(problem("EXISTS", "a"));
-  await expect(catalog.create("a/b")).rejects.toThrow(RangeError);
-});
-
 test("statfs agrees with the status", async () => {
   const { world, member } = await stage();
 

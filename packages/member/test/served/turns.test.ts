@@ -8,10 +8,14 @@ test("a body's write gets a slot while all others wait for its turn, so no turn 
   const { crowd, one } = await gather();
   await crowd.contend();
   const log = (key: string): Promise<void> =>
-    one.member.transaction(async (transaction) => {
-      transaction.goAlone?.();
-      transaction.in(one.items).put(key, "");
-    });
+    runAttempts(
+      one.member.store,
+      async (attempt) => {
+        attempt.inner.goAlone?.();
+        new TransactionPort(attempt, portOf(one.items)).put(key, "", {});
+      },
+      undefined,
+    );
   const runCounts = Array.from({ length: 100 }, () => 0);
   const count = (_: number, index: number): Promise<void> =>
     one.items.transaction(async (transaction) => {

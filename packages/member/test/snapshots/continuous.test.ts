@@ -1,5 +1,6 @@
 /* The moments of a continuous backup, with a sender that applies them to a map. */
 import { MIB } from "@holdfast/environment/internal";
+import { Dataset, DatasetPort } from "@holdfast/item-store/internal";
 import {
   BACKUP_SNAPSHOT,
   backupBookmarkName,
@@ -29,10 +30,8 @@ async function sendFrom({ member }: Pick<Contender, "member">, everyMs = 0) {
     const items = { ...moments.at(-1)?.items };
     for (const dataset of written) {
       const from = dataset.baseCut === undefined ? undefined : `#${backupBookmarkName(dataset.baseCut)}`;
-      for await (const { key, value } of member.store.past
-        ?.of(dataset, log)
-        .changes({ from, to: BACKUP_SNAPSHOT })
-        .entries() ?? [])
+      const handle = new Dataset(new DatasetPort(member.store, dataset, { log }));
+      for await (const { key, value } of handle.changes({ from, to: BACKUP_SNAPSHOT }))
         items[`${dataset.name}/${textOf(key)}`] = textOf(value);
     }
     moments.push({ datasets: written.map(({ name }) => name), items });

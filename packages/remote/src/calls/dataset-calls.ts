@@ -1,11 +1,11 @@
 /* The calls on datasets as a whole: their names, properties, ids and space. */
 import {
-  addProperties,
-  allocateIds as allocateAnyCount,
   type DatasetInfo,
   type DatasetProperties,
   IDS_PER_CALL_MAX,
+  MemberItems,
   portOf,
+  propertiesOf as checkedProperties,
   VALUES_PROPERTY,
 } from "@holdfast/item-store/internal";
 import { VolumeSpace, VolumeStatfs } from "@holdfast/volume/internal";
@@ -146,7 +146,7 @@ export const allocateIds: Call<{ dataset: DatasetName; count: number; pooled: bo
     async run({ dataset, count, pooled }, { client, signal }) {
       const items = await client.openings.dataset(dataset);
       if (count > IDS_PER_CALL_MAX)
-        return { first: await allocateAnyCount(portOf(items), count, { signal }) };
+        return { first: await new MemberItems(portOf(items)).allocateIds(count, { signal }) };
       return { first: await items.allocateIds(count, { pooled, signal }) };
     },
   };
@@ -171,7 +171,10 @@ export const setProperties: Call<PropertiesRequest, DatasetInfo> = {
   needs: ({ name, changes }) => [(isRecordOfEncoding(changes) ? toWrite : toManage)("dataset", name)],
   async run({ name, id, changes, keepsPresent }, { client }) {
     const dataset = await client.openings.present(name, id);
-    if (keepsPresent === true) return await addProperties(portOf(dataset), changes.user, undefined);
+    if (keepsPresent === true) {
+      const { user = {} } = checkedProperties("properties", { user: changes.user });
+      return await new MemberItems(portOf(dataset)).addProperties(user, undefined);
+    }
     await dataset.setProperties(propertiesOf(changes));
     return await dataset.info();
   },

@@ -56,9 +56,7 @@ export class AskedScans {
     this.#clock = clock;
   }
 
-  /** @param orderOf - Called at the first step, which reports a wrong argument. */
-  async *pages(orderOf: () => ScanOrder): AsyncGenerator<readonly Entry[], void, void> {
-    const order = orderOf();
+  async *pages(order: ScanOrder): AsyncGenerator<readonly Entry[], void, void> {
     let { range } = order;
     while (range.limit > 0) {
       try {

@@ -4,7 +4,13 @@
  * If the session ends before a commit was sent, nothing has happened, and the body runs again through the next member.
  */
 import { cancellable, type Clock, defer, invariant } from "@holdfast/environment/internal";
-import { LONG_VALUE_BYTES_MAX, type TransactionPart } from "@holdfast/item-store/internal";
+import {
+  LONG_VALUE_BYTES_MAX,
+  partOf,
+  type PartPort,
+  type TransactionPart,
+  UNGUARDED,
+} from "@holdfast/item-store/internal";
 import { beginTransaction } from "../calls/transaction-calls.ts";
 import { SessionEndedError } from "../errors.ts";
 import type { DatasetName } from "../messages/item-messages.ts";
@@ -13,7 +19,7 @@ import { remotePart } from "./remote-part.ts";
 import { TransactionRun } from "./transaction-run.ts";
 import type { Caller, Opened } from "../calls/caller.ts";
 
-type Body<T> = (partOf: (dataset: DatasetName) => TransactionPart) => Promise<T>;
+type Body<T> = (partIn: (dataset: DatasetName) => PartPort) => Promise<T>;
 
 /** Runs `body` until its reads hold at the commit. */
 export function transact<T>(
@@ -21,8 +27,7 @@ export function transact<T>(
   body: Body<T>,
   signal: AbortSignal | undefined,
 ): Promise<T> {
-  const cancellableBody: Body<T> = (partOf) =>
-    cancellable(Promise.resolve(body(partOf)), signal, "the transaction");
+  const cancellableBody: Body<T> = (partIn) => cancellable(body(partIn), signal, "the transaction");
   return transactions.run(async () => {
     for (;;) {
       const { link, handle } = await calls.open(beginTransaction, {}, { signal });
@@ -43,7 +48,7 @@ export function transact<T>(
 export async function transactThrough<T>(
   caller: Pick<Caller, "call">,
   clock: Clock,
-  body: Body<T>,
+  run: (partIn: (dataset: DatasetName) => TransactionPart) => Promise<T>,
 ): Promise<T> {
   const left: { opened?: Opened } = {};
   await caller.call(beginTransaction, {}, { onOpened: (opened) => (left.opened = opened) });
@@ -51,6 +56,7 @@ export async function transactThrough<T>(
   invariant(within !== undefined, "a caller tells what a call has opened");
   const ask: Caller["call"] = (call, request) => caller.call(call, request, { within });
   const begin = (): TransactionRun => new TransactionRun({ ask, clock }, within.handle, {});
+  const body: Body<T> = (partIn) => run((dataset) => partOf({ port: partIn(dataset), guard: UNGUARDED }));
   return await repeat(body, begin, LONG_VALUE_BYTES_MAX).finally(within.close);
 }
 

@@ -1,46 +1,43 @@
 /* A volume through its members. */
 import {
   checkBoolean,
-  checkFunction,
   checkLive,
   checkSignal,
   checkText,
-  objectWith,
   onAbort,
   optionsOf,
   signalOf,
   type SignalOptions,
   textUpTo,
-  wrongType,
 } from "@holdfast/environment/internal";
 import {
+  Across,
   type AnyChange,
-  type AnyDataset,
+  AnyDataset,
   type BatchChanges,
-  type Change,
-  changeInBytes,
-  leastWriteBytes,
-  WriteSize,
   checkDatasetName,
   checkSnapshotDatasets,
   checkSnapshotName,
   collectionRefusal,
+  type CreateDatasetOptions,
   createOptionsOf,
+  DATASET_OPTIONS,
   DatasetError,
+  type DatasetOptions,
+  type OpenedDataset,
   type DatasetInfo,
   type DatasetInfosOptions,
-  type DatasetProperties,
   type DestroyDatasetOptions,
-  EncodedDataset,
-  type EncodedTransaction,
+  type Guard,
   isCollection,
   isDatasetName,
-  partOfView,
   type RenameDatasetOptions,
   SNAPSHOT_OPTIONS,
   type SnapshotInfo,
   type SnapshotOptions,
-  type TransactionPart,
+  UNGUARDED,
+  type VolumeChange,
+  type VolumeTransaction,
 } from "@holdfast/item-store/internal";
 import {
   checkLockName,
@@ -54,7 +51,7 @@ import {
 } from "@holdfast/lock-client/internal";
 import type { LockList } from "@holdfast/lock-protocol";
 import { type SpaceOptions, spaceOptionsOf } from "@holdfast/member/internal";
-import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions, WaitOptions } from "@holdfast/object-store";
+import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions } from "@holdfast/object-store";
 import type { StatusReply, VolumeSpace, VolumeStatfs } from "@holdfast/volume";
 import {
   createDataset,
@@ -64,48 +61,29 @@ import {
   readStatfs,
   renameDataset,
 } from "../calls/dataset-calls.ts";
-import { writeItems } from "../calls/item-calls.ts";
 import { listLocks } from "../calls/lock-calls.ts";
 import { takeSnapshots } from "../calls/snapshot-calls.ts";
 import { dropStore, listStores, openStore } from "../calls/store-calls.ts";
 import { readStatus } from "../calls/volume-calls.ts";
 import { forMembers } from "../errors.ts";
 import { NAME_LENGTH_MAX } from "../limits.ts";
-import { checkChangesCount } from "../messages/item-messages.ts";
 import { toWrite, type WrittenRights } from "../rights.ts";
 import { Connection } from "./connection.ts";
-import { ownChange } from "./own-changes.ts";
-import { RemoteDataset } from "./remote-dataset.ts";
+import { sentProperties } from "./item-arguments.ts";
+import { acrossClient, ClientItems } from "./remote-dataset.ts";
 import { remoteStore } from "./remote-store.ts";
-import { transact } from "./remote-transaction.ts";
-import { sentProperties } from "./sent-properties.ts";
-
-/** One change in a batch over several datasets. */
-export interface RemoteChange extends Change {
-  readonly dataset: RemoteDataset;
-}
-
-/** A transaction over any datasets of one client. */
-export interface RemoteTransaction {
-  in<T>(view: EncodedDataset<T>): EncodedTransaction<T>;
-  in(dataset: RemoteDataset): TransactionPart;
-  /** An overload for a dataset whose static type is either a member's dataset or a client's dataset. */
-  in(dataset: AnyDataset): TransactionPart;
-}
-
-/** How a client creates a dataset. */
-type NewDatasetOptions = WaitOptions & {
-  readonly parents?: boolean | undefined;
-  readonly properties?: DatasetProperties;
-};
 
 /** The `Volume` methods that a client without the disk has, with the same arguments and results. Lists omit entries that its key may not read. */
 export class RemoteVolume implements AsyncDisposable {
   /** Identity of the volume. */
   readonly fsid: bigint;
   readonly #connection: Connection;
+  readonly #guard: Guard;
+  readonly #across: Across<ClientItems>;
 
-  constructor(connection: Connection, fsid: bigint) {
+  constructor(connection: Connection, fsid: bigint, guard: Guard = UNGUARDED) {
+    this.#guard = guard;
+    this.#across = new Across(acrossClient(connection), guard);
     this.#connection = connection;
     this.fsid = fsid;
   }
@@ -121,19 +99,20 @@ export class RemoteVolume implements AsyncDisposable {
   }
 
   /** @throws TypeError for a collection, whose stored items are not its records. */
-  async dataset(name: string = "main", options?: SignalOptions): Promise<RemoteDataset> {
-    const info = await findDataset(this.#connection, name, signalOf(options));
+  async dataset(name: string = "main", options?: DatasetOptions): Promise<AnyDataset> {
+    const own = optionsOf(options, DATASET_OPTIONS);
+    const info = await findDataset(this.#connection, name, own.signal);
     if (isCollection(info)) throw collectionRefusal(name, "volume");
-    return new RemoteDataset(this.#connection, { name, id: info.id });
+    return await this.#handleOf({ name, id: info.id }, own);
   }
 
-  async createDataset(name: string, options?: NewDatasetOptions): Promise<RemoteDataset> {
+  async createDataset(name: string, options?: CreateDatasetOptions): Promise<AnyDataset> {
     checkDatasetName("name", name);
     const { parents = false, properties = {}, signal } = createOptionsOf(options);
     const changes = sentProperties(properties);
     await this.#connection.calls.ask(createDataset, { name, parents, changes }, { signal });
     const { id } = await findDataset(this.#connection, name, signal);
-    return new RemoteDataset(this.#connection, { name, id });
+    return await this.#handleOf({ name, id });
   }
 
   async renameDataset(name: string, newName: string, options?: RenameDatasetOptions): Promise<void> {
@@ -182,44 +161,19 @@ export class RemoteVolume implements AsyncDisposable {
       .infos;
   }
 
-  async transaction<T>(
-    run: (transaction: RemoteTransaction) => Promise<T>,
-    options?: SignalOptions,
-  ): Promise<T> {
-    checkFunction("run", run);
-    const connection = this.#connection;
-    return await transact(
-      connection,
-      (partOf) =>
-        run(transactionOf((dataset) => partOf(RemoteDataset.nameIn(connection, "dataset", dataset)))),
-      signalOf(options),
-    );
+  /** Runs a transaction. `run` may be called several times; a change of session also causes a retry. */
+  transaction<T>(run: (transaction: VolumeTransaction) => Promise<T>, options?: SignalOptions): Promise<T> {
+    return this.#across.transaction(run, options);
   }
 
-  batch(changes: readonly RemoteChange[], options?: SignalOptions): Promise<void>;
-  /** An overload for views, and for datasets whose static type is either a member's dataset or a client's dataset. */
+  batch(changes: readonly VolumeChange[], options?: SignalOptions): Promise<void>;
+  /** An overload for views. */
   batch<Values extends readonly unknown[]>(
     changes: BatchChanges<Values>,
     options?: SignalOptions,
   ): Promise<void>;
-  async batch(changes: readonly AnyChange[], options?: SignalOptions): Promise<void> {
-    if (!Array.isArray(changes)) throw wrongType("changes", "an array", changes);
-    checkChangesCount(changes.length);
-    const size = new WriteSize();
-    const writes = Array.from(changes, (given: AnyChange, index) => {
-      const name = `changes[${index}]`;
-      objectWith()(name, given);
-      // The fields are read by name, because a spread misses the getters of a class. A lost `value` would delete the
-      // key.
-      const { dataset, key, value, expiresMs, expiresAtMs, ephemeral, ...others } = changeInBytes(given);
-      const change = ownChange(name, { ...others, key, value, expiresMs, expiresAtMs, ephemeral });
-      size.add(leastWriteBytes(change));
-      return {
-        dataset: RemoteDataset.nameIn(this.#connection, `${name}.dataset`, dataset),
-        changes: [change],
-      };
-    });
-    await this.#connection.calls.ask(writeItems, { writes }, { signal: signalOf(options) });
+  batch(changes: readonly AnyChange[], options?: SignalOptions): Promise<void> {
+    return this.#across.batch(changes, options);
   }
 
   /** Opens a store. By default a missing store is created if the client's key may write to it. */
@@ -302,6 +256,11 @@ export class RemoteVolume implements AsyncDisposable {
     return this.close();
   }
 
+  async #handleOf(dataset: OpenedDataset, options?: DatasetOptions): Promise<AnyDataset> {
+    const port = new ClientItems(this.#connection, dataset);
+    return new AnyDataset(port, await this.#guard.dataset(port, options));
+  }
+
   /** Checks the right to the lock here. The member would refuse too, but its refusal is only a number, without a message. */
   #locksFor(name: string): RelayedLocks["client"] {
     checkLockName(name);
@@ -320,13 +279,4 @@ export async function findDataset(
   const [info] = isDatasetName(name) ? (await calls.ask(describeDatasets, request, { signal })).infos : [];
   if (info === undefined) throw new DatasetError("ERR_HOLDFAST_DATASET_UNKNOWN", name);
   return info;
-}
-
-function transactionOf(partOf: (dataset: unknown) => TransactionPart): RemoteTransaction {
-  function within<T>(view: EncodedDataset<T>): EncodedTransaction<T>;
-  function within(dataset: AnyDataset): TransactionPart;
-  function within<T>(items: AnyDataset | EncodedDataset<T>): TransactionPart | EncodedTransaction<T> {
-    return items instanceof EncodedDataset ? partOfView(items, partOf) : partOf(items);
-  }
-  return { in: within };
 }

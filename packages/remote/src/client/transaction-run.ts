@@ -112,14 +112,11 @@ export class TransactionRun {
     return this.read(call, request);
   }
 
-  /**
-   * Yields the entries of a range within the transaction, and fetches them from the member page by page.
-   *
-   * @param scanOf - Returns the scan's arguments. It is called at the first `next()`, which thus reports a wrong
-   *   argument.
-   */
-  async *scan(scanOf: () => RunScan): AsyncGenerator<Entry, void, void> {
-    const { dataset, range, unlessCancelled } = scanOf();
+  /** Yields the items of a range within the transaction, and fetches them from the member page by page. */
+  async *scan<T>(
+    { dataset, range, unlessCancelled }: RunScan,
+    itemOf: (entry: Entry) => T,
+  ): AsyncGenerator<T, void, void> {
     const own = { cursor: (this.#cursorCount += 1), takenCount: 0 };
     const { cursor } = own;
     const left = [...this.#leftScans];
@@ -137,7 +134,7 @@ export class TransactionRun {
     while (entries.length > 0) {
       for (const entry of entries) {
         own.takenCount += 1;
-        yield entry;
+        yield itemOf(entry);
       }
       if (own.takenCount >= range.limit) return;
       ({ entries } = await unlessCancelled(() => this.#ask(continueInTransaction, { cursor })));

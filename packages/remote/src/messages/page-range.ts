@@ -1,10 +1,6 @@
 /* The range of a scan, as it travels to a member. */
 import { ownBytes } from "@holdfast/environment/internal";
-import {
-  type DatasetScanOptions as ScanOptions,
-  type Entry,
-  scanOptionsOf,
-} from "@holdfast/item-store/internal";
+import { type DatasetScanOptions as ScanOptions, type Entry } from "@holdfast/item-store/internal";
 import { equalBytes } from "@holdfast/wire-format/internal";
 import { checkItem } from "../check-item.ts";
 import type { PageRange } from "./item-messages.ts";
@@ -17,9 +13,8 @@ type Bound = "from" | "to" | "prefix";
 /** The greatest limit that a request can carry, and more than any volume has. */
 const ITEMS_MAX = 0xffff_fffe;
 
-/** The range of the scan that the argument `name` asks for. */
-export function firstRange(name: string, given: ScanOptions): PageRange {
-  const scan = scanOptionsOf(given, name);
+/** The range that the checked options of a scan ask for. */
+export function firstRange(scan: ScanOptions): PageRange {
   const { limit = ITEMS_MAX, reverse: isReverse = false } = scan;
   const [from, to, prefix] = (["from", "to", "prefix"] as const).map((bound) =>
     scan[bound] === undefined ? undefined : ownBytes(bound, scan[bound]),

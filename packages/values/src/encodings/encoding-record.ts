@@ -5,27 +5,14 @@
  * there were records, or from a command.
  */
 import { hasCode, type SignalOptions } from "@holdfast/environment/internal";
-import type { Dataset, DatasetInfo } from "@holdfast/item-store";
-import {
-  addProperties,
-  countRange,
-  type DatasetPort,
-  isShortOfSpace,
-  readInfo,
-} from "@holdfast/item-store/internal";
+import { isShortOfSpace, type ItemsPort, type ValueGate } from "@holdfast/item-store/internal";
 import { boundEncodingOf, toldEncodingOf, VALUES_PROPERTY } from "./recorded-encoding.ts";
 
 /** The encodings as a dataset records them. "json" stands for "structured" too. */
 export type Family = "json" | "text" | "bytes" | "codec";
 
 /** The calls on a member's or a client's dataset that the record needs. */
-export interface RecordedDataset extends Pick<Dataset, "info" | "count"> {
-  /** Atomically sets those user properties that the dataset lacks, and describes the result. */
-  addProperties(
-    user: Readonly<Record<string, string>>,
-    signal: AbortSignal | undefined,
-  ): Promise<DatasetInfo>;
-}
+export type RecordedDataset = Pick<ItemsPort, "info" | "count" | "addProperties">;
 
 /** The first write of a handle. */
 export interface FirstWrite extends SignalOptions {
@@ -55,17 +42,22 @@ export class EncodingRecord {
     return this.#isRecorded;
   }
 
-  /** Reads the record again, after a value was found. */
-  async settle(dataset: Pick<RecordedDataset, "info">, options?: SignalOptions): Promise<void> {
-    this.#learn((await dataset.info(options)).user);
-    this.isUnsettled = false;
+  /** Makes the first value that is found wait for a new look at the record, which another process may have set. */
+  gateOf(dataset: RecordedDataset): ValueGate {
+    return {
+      isClosed: () => this.isUnsettled,
+      open: async (signal) => {
+        this.#learn((await dataset.info(signal)).user);
+        this.isUnsettled = false;
+      },
+    };
   }
 
   /** Records an encoding, unless the dataset has a record by now. */
   async record(dataset: RecordedDataset, { family, isNamed, signal }: FirstWrite): Promise<void> {
     // The items come first: the record of an item that is counted is then seen too.
     const hasItems = (await dataset.count({ limit: 1, signal })) > 0;
-    const { user, isReceiving, isReadOnly, isPlaceholder } = await dataset.info({ signal });
+    const { user, isReceiving, isReadOnly, isPlaceholder } = await dataset.info(signal);
     this.#learn(user);
     // A dataset with one of these flags refuses the write.
     if (this.#isRecorded || isReceiving || isReadOnly || isPlaceholder) return;
@@ -85,15 +77,6 @@ export class EncodingRecord {
     this.family = FAMILIES.find((family) => family === recorded);
     [this.#isRecorded, this.isUnsettled] = [true, false];
   }
-}
-
-/** The calls that the record needs, on a member's dataset. */
-export function recordedOfPort(port: DatasetPort): RecordedDataset {
-  return {
-    info: (options) => readInfo(port, options?.signal),
-    count: (options) => countRange(port, options),
-    addProperties: (user, signal) => addProperties(port, user, signal),
-  };
 }
 
 /** True if the property that binds commands tells of items in another encoding. A record would make default handles misread those. */

@@ -1,11 +1,5 @@
 /* The codec of one handle: the encoding that it names, or the one that its dataset has recorded. */
-import {
-  copyBytes,
-  pathOperand,
-  type SignalOptions,
-  suggestedCommand,
-  withoutSecrets,
-} from "@holdfast/environment/internal";
+import { copyBytes, pathOperand, suggestedCommand, withoutSecrets } from "@holdfast/environment/internal";
 import {
   type Bytes,
   type Codec,
@@ -108,11 +102,11 @@ export class HandleEncoding<T> implements Codec<T> {
   }
 
   /** Records the encoding of the values that wait for their commit. @throws TypeError if another handle has recorded another one. */
-  async confirm(dataset: RecordedDataset, options: SignalOptions = {}): Promise<void> {
+  async confirm(dataset: RecordedDataset, signal?: AbortSignal): Promise<void> {
     if (!this.isUnconfirmed) return;
     const { record } = this;
     if (!record.isRecorded)
-      await record.record(dataset, { ...options, family: this.#family, isNamed: this.#named !== undefined });
+      await record.record(dataset, { signal, family: this.#family, isNamed: this.#named !== undefined });
     this.#choose();
     const family = this.#unconfirmed ?? this.#family;
     const recorded = record.family ?? family;

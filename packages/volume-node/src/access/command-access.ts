@@ -2,13 +2,19 @@
 import {
   bigintIn,
   checkText,
-  keepOutcome,
   objectWith,
   signalOf,
   type SignalOptions,
   U64_MAX,
 } from "@holdfast/environment/internal";
-import { type Change, DatasetError, type Entry, scanOptionsOf } from "@holdfast/item-store/internal";
+import {
+  type Change,
+  changesOf,
+  DatasetError,
+  type Entry,
+  scanOptionsOf,
+  stepsOf,
+} from "@holdfast/item-store/internal";
 import type { LockList } from "@holdfast/lock-protocol";
 import { fenceOptionsOf, type TuneChange, tuneRequestOf } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";
@@ -38,14 +44,18 @@ import {
   writeItems,
 } from "@holdfast/remote";
 import type { FenceReply, StatusReply } from "@holdfast/volume";
+import type { CallChecks } from "../mistakes/call-checks.ts";
 import type { Access, AccessFence, AccessScan, VolumeCaller } from "./access.ts";
 
 /** Accesses a volume through a caller. Each call looks up its dataset by name. */
 export class CommandAccess<Via = VolumeCaller["via"]> implements Omit<Access, "via">, VolumeCaller<Via> {
   readonly #caller: VolumeCaller<Via>;
+  readonly #checks: CallChecks | undefined;
   readonly #scans: AskedScans = new AskedScans(nodeClock);
 
-  constructor(caller: VolumeCaller<Via>) {
+  /** @param checks - Given for a program. Commands check their arguments themselves. */
+  constructor(caller: VolumeCaller<Via>, checks?: CallChecks) {
+    this.#checks = checks;
     this.#caller = caller;
   }
 
@@ -67,9 +77,10 @@ export class CommandAccess<Via = VolumeCaller["via"]> implements Omit<Access, "v
   }
 
   async batch(dataset: string, changes: readonly Change[], options?: SignalOptions): Promise<void> {
+    this.#checks?.given("batch", changes);
     const signal = signalOf(options);
     checkDataset(dataset);
-    await this.write(dataset, ownChanges(changes), signal);
+    await this.write(dataset, ownChanges(changesOf(changes)), signal);
   }
 
   /** Writes a batch of validated changes. The caller must not modify them until the call has settled. */
@@ -78,7 +89,10 @@ export class CommandAccess<Via = VolumeCaller["via"]> implements Omit<Access, "v
   }
 
   pages(dataset: string, scan: AccessScan): AsyncGenerator<readonly Entry[], void, void> {
-    return this.#scans.pages(keepOutcome(() => this.#order(dataset, scan, { isCount: false })));
+    return stepsOf(() => {
+      this.#checks?.given("pages", scan);
+      return this.#scans.pages(this.#order(dataset, scan, { isCount: false }));
+    });
   }
 
   /** Counts the items at one point in time. `onProgress` gets the running total, which restarts if the count is retried. */
@@ -147,7 +161,7 @@ export class CommandAccess<Via = VolumeCaller["via"]> implements Omit<Access, "v
     const scan = scanOptionsOf(given, "scan");
     const { signal } = scan;
     return {
-      range: firstRange("scan", scan),
+      range: firstRange(scan),
       signal,
       isFixed: source.snapshot?.guid !== undefined,
       begin: (range) => scanThrough(this.#caller, { source, range, isCount }, signal),

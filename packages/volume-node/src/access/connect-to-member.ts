@@ -6,9 +6,10 @@ import {
   signalWithin,
 } from "@holdfast/environment/internal";
 import { MemberGoneError } from "@holdfast/remote";
-import { PRESENT_FORMAT } from "@holdfast/values";
+import { nodeClock } from "@holdfast/platform-node";
 import { superOf } from "../files/super-of.ts";
-import { VolumeChecks } from "../mistakes/volume-checks.ts";
+import { CallChecks } from "../mistakes/call-checks.ts";
+import { WatchedBodies } from "../mistakes/watched-bodies.ts";
 import type { Access } from "./access.ts";
 import { isAbandoned } from "./admin/admin-socket.ts";
 import { CommandAccess } from "./command-access.ts";
@@ -37,8 +38,8 @@ export async function connectToMember(url: string, socket: string, options?: Sig
     proof,
     signal: signalWithin(GREETING_LIMIT_MS, signal),
   });
-  if (caller !== undefined)
-    return new VolumeChecks({ location: url, format: PRESENT_FORMAT }).access(new CommandAccess(caller));
+  const checks = new CallChecks({ bodies: new WatchedBodies(), clock: nodeClock }, { of: "volume" });
+  if (caller !== undefined) return new CommandAccess(caller, checks);
   checkLive(signal, CONNECTING);
   throw new MemberGoneError();
 }

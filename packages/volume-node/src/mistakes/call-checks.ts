@@ -2,20 +2,17 @@
  * Checks the calls of a program's handle for mistakes, before they have any effect. `open`, collections, queues, `openVolume` and clients
  * share these checks. The handles that Holdfast and its adapters use themselves have none.
  */
-import { type Mistake, mistakeInLifetime, mistakeInRange, refusalOf } from "@holdfast/item-store/internal";
+import {
+  type IndependenceOptions,
+  type Mistake,
+  mistakeInLifetime,
+  mistakeInRange,
+  refusalOf,
+} from "@holdfast/item-store/internal";
 import { type HandleOf, refusalIn } from "./bypasses.ts";
 import { refusalInMigration } from "./migration-calls.ts";
 import { running } from "./running-functions.ts";
 import type { WatchedBodies } from "./watched-bodies.ts";
-
-/** Whether a handle may be used from within transactions that it takes no part in. */
-export interface IndependenceOptions {
-  /**
-   * If true, the function of a transaction may call this handle, as it calls a store of sessions or a log. Such a call takes effect at
-   * once, is repeated with the function, and stays if the transaction fails. Other handles do not inherit the option.
-   */
-  readonly independent?: boolean | undefined;
-}
 
 /** What the checks of all handles of one database, volume or client share. */
 export interface Surroundings {

@@ -13,12 +13,13 @@ const FOR_MEMBERS = {
   volume:
     "backup check endpoint fence grow hasEnded isReadOnly itemOwner mayStillWrite olderProcesses overview repair report rid serveClients sizeBytes tune",
   dataset: "tryGet tryGetMany",
-  transaction: "goAlone keepEachWrite reservations useReserve waitFor",
 };
 
 function namesOf(handle: object): readonly string[] {
-  const prototype: object = Object.getPrototypeOf(handle);
-  return [...Object.keys(handle), ...Object.getOwnPropertyNames(prototype)];
+  const prototype: object | null = Object.getPrototypeOf(handle);
+  return prototype === null
+    ? []
+    : [...new Set([...Object.getOwnPropertyNames(handle), ...namesOf(prototype)])];
 }
 
 async function handlesOf(way: Volume | RemoteVolume): Promise<Record<string, object>> {

@@ -1,4 +1,5 @@
-import { MEMBER_SCANS_MAX, OpenScans, type RemoteDataset, SCANS_MAX } from "@holdfast/remote";
+import type { AnyDataset } from "@holdfast/item-store";
+import { MEMBER_SCANS_MAX, OpenScans, SCANS_MAX } from "@holdfast/remote";
 import { expect, test } from "vitest";
 import { collectGarbage, generation, KEYS_COUNT, tally } from "../scan-stage.ts";
 import { all, clientOf, codeOf, serve, volumeOfFile, wireTo } from "./stage.ts";
@@ -10,16 +11,13 @@ const local = await volume.dataset();
 const small = await volume.createDataset("small");
 await small.batch(Array.from({ length: 600 }, (_, index) => ({ key: `k${index}`, value: "v" })));
 
-async function begun(items: RemoteDataset, signal?: AbortSignal): Promise<ReturnType<RemoteDataset["scan"]>> {
+async function begun(items: AnyDataset, signal?: AbortSignal): Promise<ReturnType<AnyDataset["scan"]>> {
   const scan = items.scan({ signal });
   await scan.next();
   return scan;
 }
 
-function takeAllPlaces(
-  items: RemoteDataset,
-  signal?: AbortSignal,
-): Promise<ReturnType<RemoteDataset["scan"]>[]> {
+function takeAllPlaces(items: AnyDataset, signal?: AbortSignal): Promise<ReturnType<AnyDataset["scan"]>[]> {
   return Promise.all(Array.from({ length: SCANS_MAX }, () => begun(items, signal)));
 }
 

@@ -1,7 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { inspect } from "node:util";
 import type { Dataset, EncodedDataset, EncodedTransaction } from "@holdfast/item-store";
-import type { RemoteDataset, RemoteVolume } from "@holdfast/remote";
+import type { AnyDataset } from "@holdfast/item-store";
+import type { RemoteVolume } from "@holdfast/remote";
 import { expect, test } from "vitest";
 import { all, clientOf, codeOf, KEY, serve, volumeOfFile, wireTo } from "./stage.ts";
 
@@ -11,7 +12,7 @@ const HOUR_MS = 3_600_000;
 
 interface Stage {
   readonly client: RemoteVolume;
-  readonly items: RemoteDataset;
+  readonly items: AnyDataset;
   readonly text: EncodedDataset<string>;
   readonly local: Dataset;
 }
@@ -182,7 +183,7 @@ test("a transaction takes views of this client's datasets", async () => {
 
   expect(seen).toEqual([1, [{ key: "ada", value: { born: 1815 } }]]);
   await expect(client.transaction(async (transaction) => transaction.in(local.as("text")))).rejects.toThrow(
-    "a dataset of this client",
+    "belongs to another volume",
   );
 });
 

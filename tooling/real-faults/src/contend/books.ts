@@ -3,7 +3,7 @@
  *
  * Each transaction also raises a tally of its process. The tally tells whether the call that a kill interrupted took effect.
  */
-import type { Dataset, DatasetTransaction, Volume } from "holdfast";
+import type { Dataset, TransactionPart, Volume } from "holdfast";
 
 /** Moves an amount from an account in one dataset to one in the other. A negative amount goes the other way. */
 export interface Transfer {
@@ -122,7 +122,7 @@ function accountKey(account: number): string {
   return `https://bank.example/customers/7f9c24e8-3b12-4fef-91e0-5a1c0d3e6b42/accounts/${account}`;
 }
 
-async function add(transaction: DatasetTransaction, key: string, amount: number): Promise<void> {
+async function add(transaction: TransactionPart, key: string, amount: number): Promise<void> {
   transaction.put(key, String(numberOf(await transaction.get(key)) + amount));
 }
 

@@ -1,6 +1,7 @@
 /* One client without the disk, in a process of its own. Calls go into it as messages, as they go into members. */
 import { HoldfastError, utf8 } from "@holdfast/environment";
-import { connect, type ClientPorts, type RemoteDataset, type RemoteVolume } from "@holdfast/remote";
+import type { AnyDataset } from "@holdfast/item-store";
+import { connect, type ClientPorts, type RemoteVolume } from "@holdfast/remote";
 import type { TextItems } from "../scenario/cluster.ts";
 import type { Counters } from "../scenario/counters.ts";
 import { type CallEnd, describeError } from "../scenario/fleet.ts";
@@ -19,7 +20,7 @@ export interface RemoteClientOptions {
 /** What a client has once it is connected. */
 export interface Connected extends TextItems {
   readonly volume: RemoteVolume;
-  readonly dataset: RemoteDataset;
+  readonly dataset: AnyDataset;
 }
 
 /** From shorter than an election to longer than an eviction. */
@@ -101,7 +102,7 @@ export function textOf(value: Uint8Array | undefined): string | undefined {
   return value === undefined ? undefined : utf8.decode(value);
 }
 
-function connectedOf(volume: RemoteVolume, dataset: RemoteDataset): Connected {
+function connectedOf(volume: RemoteVolume, dataset: AnyDataset): Connected {
   return {
     volume,
     dataset,

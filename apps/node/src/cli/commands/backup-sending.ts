@@ -11,7 +11,7 @@ import {
   locationOf,
   type VolumePort,
 } from "@holdfast/volume-node";
-import { readInfo } from "@holdfast/item-store/internal";
+import { MemberItems } from "@holdfast/item-store/internal";
 import { withEnding } from "../ending.ts";
 import { byteCounter, type Transfer, transferText, withByteProgress } from "../output/byte-progress.ts";
 import { makeLog } from "../output/make-log.ts";
@@ -160,7 +160,7 @@ async function prepare(
   { url, takesOver, signal }: SendCommand & { readonly signal: AbortSignal },
 ): Promise<void> {
   const main = await volume.dataset(undefined, { signal });
-  if (isUnfinishedCopy(await readInfo(main, signal))) throw new LocationError(url, "unfinished");
+  if (isUnfinishedCopy(await new MemberItems(main).info(signal))) throw new LocationError(url, "unfinished");
   if (typeof takesOver === "object" && !(await backup.isEndOf(volume, takesOver.history, signal)))
     throw takesOver.refusal;
   if (takesOver !== false) await backup.takeOver(volume, signal, takesOver === "restored");

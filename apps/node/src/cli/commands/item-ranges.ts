@@ -78,7 +78,7 @@ async function* deletions(
   const dataset = writtenDataset(given.dataset);
   const tell = progressOf(given);
   let items = 0;
-  let range = firstRange("bounds", boundsOf({ from, to, prefix }));
+  let range = firstRange(boundsOf({ from, to, prefix }));
   do {
     const { count, after } = await access.call(deleteItems, { dataset, range });
     [items, range] = [items + count, { ...range, after }];

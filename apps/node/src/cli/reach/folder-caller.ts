@@ -1,6 +1,8 @@
 /* A command's own membership in the folder of a database: the volume grows and takes long values, as it does under `open`. */
 import { devicePath } from "@holdfast/block-device/internal";
 import { Growth, obeyCap, withRoom } from "@holdfast/database";
+import type { SignalOptions } from "@holdfast/environment";
+import type { VolumeTransaction } from "@holdfast/item-store";
 import {
   type Call,
   type CallOptions,
@@ -34,7 +36,7 @@ class FolderCaller extends MemberCaller {
   readonly #growth: Growth;
 
   constructor(port: VolumePort, growth: Growth) {
-    super(new Volume(port), withGrowingTransactions(port, growth));
+    super(new Volume(port), new GrowingVolume(port, growth));
     this.#port = port;
     this.#growth = growth;
   }
@@ -58,10 +60,25 @@ class FolderCaller extends MemberCaller {
 }
 
 /** A transaction that finds no room runs again in the grown volume. To its caller, that looks like a conflict. */
-function withGrowingTransactions(port: VolumePort, growth: Growth): Volume {
-  const transaction: Volume["transaction"] = (...call) =>
-    withRoom(port, () => port.member.transaction(...call), { growth, signal: undefined });
-  return Object.assign(new Volume(port), { transaction });
+class GrowingVolume extends Volume {
+  readonly #port: VolumePort;
+  readonly #growth: Growth;
+
+  constructor(port: VolumePort, growth: Growth) {
+    super(port);
+    this.#port = port;
+    this.#growth = growth;
+  }
+
+  override transaction<T>(
+    run: (transaction: VolumeTransaction) => Promise<T>,
+    options?: SignalOptions,
+  ): Promise<T> {
+    return withRoom(this.#port, () => super.transaction(run, options), {
+      growth: this.#growth,
+      signal: undefined,
+    });
+  }
 }
 
 /** The request, if `call` is the wanted one. */
