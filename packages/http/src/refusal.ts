@@ -8,7 +8,6 @@ import {
   OriginError,
   type OriginHeaders,
 } from "@holdfast/environment/internal";
-import { isMissingStore } from "@holdfast/volume-node";
 
 /** An answer other than the content. Its message is meant for the client. */
 export class HttpRefusal extends Error {
@@ -25,7 +24,8 @@ export function refusalFor(error: unknown): HttpRefusal {
   if (error instanceof HttpRefusal) return error;
   // The store refuses a name that it cannot have.
   if (isRangeError(error)) return new HttpRefusal(400, error.message);
-  if (isMissingStore(error)) return new HttpRefusal(404, "there is no such store");
+  if (hasCode(error, "ERR_HOLDFAST_OBJECT_STORE_UNKNOWN"))
+    return new HttpRefusal(404, "there is no such store");
   if (isMissingObject(error)) return new HttpRefusal(404, "there is no such object");
   if (!(error instanceof HoldfastError)) return new HttpRefusal(500, "internal error; see the server's log");
   const hint = `(${error.code}); see the server's log`;

@@ -1,7 +1,8 @@
 /* Resolves a path to the list of stores, a folder, or an object. */
+import { hasCode } from "@holdfast/environment/internal";
 import type { ObjectStore, OpenObject, OpenObjectOptions } from "@holdfast/object-store";
 import { hubName, withWholeRevision } from "@holdfast/origins/internal";
-import { hasFolder, isMissingStore } from "@holdfast/volume-node";
+import { hasFolder } from "@holdfast/volume-node";
 import { contentTypeOf } from "./content-type.ts";
 import type { HttpExchange } from "./exchange.ts";
 import { isMissingObject, isOutdated, HttpRefusal } from "./refusal.ts";
@@ -49,7 +50,11 @@ export class HttpRouter {
     try {
       await this.#routeInStore(exchange, target, name);
     } catch (error) {
-      if (exchange.sentBytes > 0 || !(isMissingStore(error) || isOutdated(error))) throw error;
+      if (
+        exchange.sentBytes > 0 ||
+        !(hasCode(error, "ERR_HOLDFAST_OBJECT_STORE_UNKNOWN") || isOutdated(error))
+      )
+        throw error;
       // The client has seen nothing of the former store or version, so it can have the present one.
       this.#stores.forget(name);
       await this.#routeInStore(exchange, target, name);

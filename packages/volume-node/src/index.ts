@@ -75,6 +75,7 @@ export { limitTexts, shortened, timingText, typesText } from "./monitoring/queue
 export * from "./monitoring/queues.ts";
 export { reused } from "./monitoring/reused.ts";
 export { isUnfinishedCopy } from "./monitoring/unfinished-copy.ts";
+export * from "./monitoring/volume-names.ts";
 export { openTextOf, textOf } from "./monitoring/warning.ts";
 export { hungWarnings, warningsOf } from "./monitoring/warnings.ts";
 export { isProblem, type WorkStatus, workText } from "./monitoring/work-words.ts";
@@ -85,7 +86,6 @@ export { hasExtension, type NamedPath, parsePath } from "./objects/file-names.ts
 export { hasFolder, listFiles } from "./objects/folder-listing.ts";
 export { type LastingObjects, openLastingObjects } from "./objects/lasting-objects.ts";
 export { lastingStore, openStores } from "./objects/lasting-store.ts";
-export { isMissingStore } from "./objects/missing-store.ts";
 export { isNotableWait } from "./objects/notable-wait.ts";
 export { openByPlan, openVolume, type OpenVolumeOptions } from "./open-volume.ts";
 export { refuseOlderMembers } from "./opening/older-members.ts";

@@ -22,14 +22,14 @@ import {
   type RestoreEnd,
 } from "@holdfast/member/internal";
 import { FileError, formatSize } from "@holdfast/text";
-import { FOLDER_LABEL, layoutFor } from "@holdfast/volume/internal";
+import { FOLDER_LABEL, layoutFor, VOLUME_NAME } from "@holdfast/volume/internal";
 import { FIRST_SIZE_BYTES, inSteps } from "./growing/growth-room.ts";
 import { capPathOf, readCap } from "./growing/size-cap.ts";
 import { makerPorts } from "./maker-ports.ts";
 import { makeOptionsOf, type MakeVolumeOptions, makeVolumeBy } from "./make-volume.ts";
 import { makeFolder, statOf } from "./files/folders.ts";
 import { makerOf } from "./files/unfinished-file.ts";
-import { endsAsFolder, VOLUME_NAME, volumeInFolder } from "./files/volume-in-folder.ts";
+import { endsAsFolder, volumeInFolder } from "./files/volume-in-folder.ts";
 
 /**
  * The factor by which a restored volume gets more space than its data takes. A restore packs data differently, and the

@@ -134,6 +134,9 @@ const NOT_OURS: ReadonlySet<BlockErrorCode> = new Set([
 /** The label of a volume that was made for a folder. It distinguishes such a volume from one of `mkfs` with the same name. */
 export const FOLDER_LABEL = "holdfast:folder";
 
+/** The name of the volume in the folder of a database. */
+export const VOLUME_NAME = "volume.hf";
+
 /** A super block, and which of its copies were damaged. */
 export interface SuperReading {
   readonly superBlock: SuperBlock;

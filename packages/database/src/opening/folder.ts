@@ -17,9 +17,8 @@ import {
   makeVolumeBy,
   statOf,
   syncFolder,
-  VOLUME_NAME,
 } from "@holdfast/volume-node";
-import { FOLDER_LABEL } from "@holdfast/volume/internal";
+import { FOLDER_LABEL, VOLUME_NAME } from "@holdfast/volume/internal";
 import type { BackupOption } from "../backup/backup-option.ts";
 import { checkOutsideBuildOutput } from "./build-output.ts";
 import { createInTurn } from "./creation-turn.ts";

@@ -28,9 +28,9 @@ import {
   FIRST_SIZE_BYTES,
   type Lasting,
   type OpenVolumeOptions,
-  VOLUME_NAME,
   type VolumePort,
 } from "@holdfast/volume-node";
+import { VOLUME_NAME } from "@holdfast/volume/internal";
 import { scanOrRefusal } from "../calls/call-errors.ts";
 import { CallReporter } from "../calls/call-reporter.ts";
 import { LocationError } from "./errors.ts";

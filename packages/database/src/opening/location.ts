@@ -20,7 +20,8 @@ import {
 } from "@holdfast/environment/internal";
 import { formatVolume, VolumeError } from "@holdfast/volume";
 import { nodeRandom } from "@holdfast/platform-node";
-import { isOfFolder, isUnfinishedFile, removeDraftsBeside, statOf, VOLUME_NAME } from "@holdfast/volume-node";
+import { isOfFolder, isUnfinishedFile, removeDraftsBeside, statOf } from "@holdfast/volume-node";
+import { VOLUME_NAME } from "@holdfast/volume/internal";
 import { LocationError } from "./errors.ts";
 import { type Creation, prepareFolder } from "./folder.ts";
 import { ProgramClock } from "./program-clock.ts";

@@ -27,7 +27,7 @@ import {
   withPatience,
 } from "@holdfast/replication/internal";
 import { NotFoundError, UsageError } from "@holdfast/text";
-import { VOLUME_NAME } from "@holdfast/volume-node";
+import { VOLUME_NAME } from "@holdfast/volume/internal";
 import type { ReplicationJob } from "./replication-job.ts";
 
 type Side = DatasetSender & DatasetReceiver;

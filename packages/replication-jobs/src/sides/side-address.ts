@@ -15,7 +15,8 @@ import { hasSecrets, withoutSecrets } from "@holdfast/environment/internal";
 import { isDatasetName } from "@holdfast/item-store/internal";
 import { checkStoreName } from "@holdfast/object-store/internal";
 import { requirePosix, UsageError } from "@holdfast/text";
-import { endsAsFolder, factsOfPath, VOLUME_NAME, volumeInFolder } from "@holdfast/volume-node";
+import { endsAsFolder, factsOfPath, volumeInFolder } from "@holdfast/volume-node";
+import { VOLUME_NAME } from "@holdfast/volume/internal";
 
 /** A side on the host where it is opened. */
 export type LocalSide = FileSystemSide | VolumeSide;

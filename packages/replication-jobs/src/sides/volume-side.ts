@@ -27,9 +27,9 @@ import {
   makeVolumeBy,
   statOf,
   superOf,
-  VOLUME_NAME,
   volumeSizeOf,
 } from "@holdfast/volume-node";
+import { VOLUME_NAME } from "@holdfast/volume/internal";
 import { targetFormatter } from "./format-target.ts";
 import { sideText, type VolumeSide } from "./side-address.ts";
 import { type MembershipOptions, sideCalls } from "./side-membership.ts";

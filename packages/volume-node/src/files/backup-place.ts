@@ -6,7 +6,7 @@ import { devicePath, isOnNetwork } from "@holdfast/block-device/internal";
 import { withoutSecrets } from "@holdfast/environment/internal";
 import { BACKUP_PLACE_LENGTH } from "@holdfast/volume/internal";
 import { statOf } from "./folders.ts";
-import { locationOf } from "./volume-in-folder.ts";
+import { locationOf } from "../monitoring/volume-names.ts";
 
 /** The location in the form that `holdfast restore` takes as its target. */
 export function backupLocationOf(url: string): string {

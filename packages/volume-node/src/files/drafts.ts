@@ -12,7 +12,7 @@ import { codeOf, DeviceError, hasCode, type Logger, messageOf } from "@holdfast/
 import { devicePath, isOnNetwork, readFolder, realPath } from "@holdfast/block-device/internal";
 import { rm } from "@holdfast/host/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { VOLUME_NAME } from "./volume-in-folder.ts";
+import { VOLUME_NAME } from "@holdfast/volume/internal";
 
 const DRAFT_PREFIX = ".holdfast-draft-";
 

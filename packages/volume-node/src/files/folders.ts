@@ -5,9 +5,9 @@ import { basename, dirname, join } from "node:path";
 import { hasCode, utf8 } from "@holdfast/environment/internal";
 import { currentHost, rename, rm, syncFile } from "@holdfast/host/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
+import { VOLUME_NAME } from "@holdfast/volume/internal";
 import { newDraftPath } from "./drafts.ts";
 import { handOver } from "./ownership.ts";
-import { VOLUME_NAME } from "./volume-in-folder.ts";
 
 /** Git ignores only the database's own files, because the folder may get others later. */
 const IGNORED = "/.gitignore\n/.holdfast-*\n/volume.hf*\n";

@@ -5,8 +5,8 @@
 import { pathOperand, suggestedCommand, withoutSecrets } from "@holdfast/environment/internal";
 import { formatDuration } from "@holdfast/text";
 import type { ContinuousBackupStatus, StatusReply } from "@holdfast/volume/internal";
-import { locationOf } from "../files/volume-in-folder.ts";
 import type { BackupOverview } from "./overview.ts";
+import { locationOf } from "./volume-names.ts";
 
 /** The status without its address and the message of its problem. */
 export function backupOverviewOf({

@@ -6,8 +6,8 @@ import { hexId, HoldfastError, isError } from "@holdfast/environment/internal";
 import { monotonicMs } from "@holdfast/environment/real-time";
 import { BUCKET_BOUNDS_MS } from "@holdfast/item-store/internal";
 import { RELEASE } from "@holdfast/volume/release";
+import { givenLabel } from "./volume-names.ts";
 import type * as Api from "@opentelemetry/api";
-import { givenLabel } from "../files/volume-in-folder.ts";
 
 /** The package `@opentelemetry/api`. It is optional, so the declarations that users compile must not import its types. */
 export type TelemetryApi = object;

@@ -6,13 +6,13 @@ import {
   roomBlocksOf,
   type StatusReply,
 } from "@holdfast/volume/internal";
-import { locationOf } from "../files/volume-in-folder.ts";
 import { durabilityOf, type ProcessDurability } from "./durability.ts";
 import type { QueueStatus } from "./queues.ts";
 import { textOf } from "./warning.ts";
 import { problemsOf } from "./warnings.ts";
 import type { Contents } from "./work.ts";
 import type { WorkStatus } from "./work-words.ts";
+import { locationOf } from "./volume-names.ts";
 
 /** The state of a database. It is plain JSON; times are milliseconds since 1970. */
 export interface DatabaseStatus {

@@ -1,8 +1,8 @@
 /* Counts datasets, stores and caches: the part of an overview whose cost grows with the volume. */
+import { hasCode } from "@holdfast/environment/internal";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import type { Member } from "@holdfast/member";
 import { INVENTORY_ROWS_MAX } from "@holdfast/volume/internal";
-import { isMissingStore } from "../objects/missing-store.ts";
 import { readCursorName } from "../replication-cursor-name.ts";
 import type { CacheOverview, Holdings } from "./overview.ts";
 
@@ -23,7 +23,7 @@ export async function countHoldings(member: Member): Promise<Holdings> {
       caches.push({ name, ...counts });
     } catch (error) {
       // The cache was dropped meanwhile.
-      if (!isMissingStore(error)) throw error;
+      if (!hasCode(error, "ERR_HOLDFAST_OBJECT_STORE_UNKNOWN")) throw error;
     }
   }
   return {

@@ -27,7 +27,7 @@ import { reused } from "./reused.ts";
 import { openTextOf, textOf } from "./warning.ts";
 import { warningsOf } from "./warnings.ts";
 import { readContents } from "./work.ts";
-import { givenLabel } from "../files/volume-in-folder.ts";
+import { givenLabel } from "./volume-names.ts";
 
 const OVERVIEW_REST_MS = 250;
 

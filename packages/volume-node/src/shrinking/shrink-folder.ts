@@ -14,16 +14,17 @@ import { rename, rm } from "@holdfast/host/internal";
 import { type Member, VolumeCopy } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { UsageError } from "@holdfast/text";
+import { VOLUME_NAME } from "@holdfast/volume/internal";
 import { newDraftPath } from "../files/drafts.ts";
 import { statOf, syncFolder } from "../files/folders.ts";
 import { InUseError } from "../files/in-use-error.ts";
 import { handOver, unlessImpossible } from "../files/ownership.ts";
-import { locationOf, VOLUME_NAME } from "../files/volume-in-folder.ts";
 import { findUser } from "../files/volume-users.ts";
 import { capPathOf, readCap } from "../growing/size-cap.ts";
 import type { OpeningPlan } from "../opening/plan.ts";
 import type { VolumePort } from "../volume-port.ts";
 import { fillDraft } from "./fill-draft.ts";
+import { locationOf } from "../monitoring/volume-names.ts";
 
 /** The sizes of the file before and after. */
 export interface ShrinkReport {

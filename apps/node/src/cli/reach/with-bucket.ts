@@ -5,7 +5,8 @@ import { type Bucket, openBucket } from "@holdfast/backup";
 import { type Logger, messageOf, SILENT_LOGGER } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
 import { UsageError } from "@holdfast/text";
-import { locationOf, VOLUME_NAME } from "@holdfast/volume-node";
+import { locationOf } from "@holdfast/volume-node";
+import { VOLUME_NAME } from "@holdfast/volume/internal";
 import { printWarning } from "../output/output.ts";
 
 /** Runs `use` with the bucket, and closes it. `url` is the volume that is sent there. */
