@@ -430,9 +430,18 @@ importers:
       '@holdfast/http':
         specifier: workspace:*
         version: link:../../packages/http
+      '@holdfast/memory-budget':
+        specifier: workspace:*
+        version: link:../../packages/memory-budget
       '@holdfast/memory-ports':
         specifier: workspace:*
         version: link:../../tooling/memory-ports
+      '@holdfast/mistakes':
+        specifier: workspace:*
+        version: link:../../packages/mistakes
+      '@holdfast/monitoring':
+        specifier: workspace:*
+        version: link:../../packages/monitoring
       '@holdfast/processes':
         specifier: workspace:*
         version: link:../../tooling/processes
@@ -524,6 +533,12 @@ importers:
       '@holdfast/item-store':
         specifier: workspace:*
         version: link:../item-store
+      '@holdfast/memory-budget':
+        specifier: workspace:*
+        version: link:../memory-budget
+      '@holdfast/mistakes':
+        specifier: workspace:*
+        version: link:../mistakes
       '@holdfast/platform-node':
         specifier: workspace:*
         version: link:../platform-node
@@ -659,6 +674,9 @@ importers:
       '@holdfast/member':
         specifier: workspace:*
         version: link:../member
+      '@holdfast/monitoring':
+        specifier: workspace:*
+        version: link:../monitoring
       '@holdfast/object-store':
         specifier: workspace:*
         version: link:../object-store
@@ -941,6 +959,15 @@ importers:
       '@holdfast/member':
         specifier: workspace:*
         version: link:../member
+      '@holdfast/memory-budget':
+        specifier: workspace:*
+        version: link:../memory-budget
+      '@holdfast/mistakes':
+        specifier: workspace:*
+        version: link:../mistakes
+      '@holdfast/monitoring':
+        specifier: workspace:*
+        version: link:../monitoring
       '@holdfast/object-store':
         specifier: workspace:*
         version: link:../object-store
@@ -1196,6 +1223,12 @@ importers:
       '@holdfast/job-queue':
         specifier: workspace:*
         version: link:../job-queue
+      '@holdfast/memory-budget':
+        specifier: workspace:*
+        version: link:../memory-budget
+      '@holdfast/monitoring':
+        specifier: workspace:*
+        version: link:../monitoring
       '@holdfast/object-store':
         specifier: workspace:*
         version: link:../object-store
@@ -1316,6 +1349,12 @@ importers:
       '@holdfast/item-store':
         specifier: workspace:*
         version: link:../item-store
+      '@holdfast/memory-budget':
+        specifier: workspace:*
+        version: link:../memory-budget
+      '@holdfast/mistakes':
+        specifier: workspace:*
+        version: link:../mistakes
       '@holdfast/mutants':
         specifier: workspace:*
         version: link:../../tooling/mutants
@@ -1529,6 +1568,126 @@ importers:
         specifier: 'catalog:'
         version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(@vitest/coverage-v8@5.1.2)(vite@8.4.6(@types/node@26.6.13)(jiti@2.7.0)(yaml@2.9.1))
     publishDirectory: node_modules/.staged
+
+  packages/memory-budget:
+    dependencies:
+      '@holdfast/block-device':
+        specifier: workspace:*
+        version: link:../block-device
+      '@holdfast/environment':
+        specifier: workspace:*
+        version: link:../environment
+      '@holdfast/item-store':
+        specifier: workspace:*
+        version: link:../item-store
+      '@holdfast/platform-node':
+        specifier: workspace:*
+        version: link:../platform-node
+    devDependencies:
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../../tooling/tsconfig
+      '@types/node':
+        specifier: 'catalog:'
+        version: 26.6.13
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(@vitest/coverage-v8@5.1.2)(vite@8.4.6(@types/node@26.6.13)(jiti@2.7.0)(yaml@2.9.1))
+
+  packages/mistakes:
+    dependencies:
+      '@holdfast/environment':
+        specifier: workspace:*
+        version: link:../environment
+      '@holdfast/item-store':
+        specifier: workspace:*
+        version: link:../item-store
+      '@holdfast/memory-budget':
+        specifier: workspace:*
+        version: link:../memory-budget
+      '@holdfast/object-store':
+        specifier: workspace:*
+        version: link:../object-store
+      '@holdfast/platform-node':
+        specifier: workspace:*
+        version: link:../platform-node
+      '@holdfast/values':
+        specifier: workspace:*
+        version: link:../values
+    devDependencies:
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../../tooling/tsconfig
+      '@holdfast/volume':
+        specifier: workspace:*
+        version: link:../volume
+      '@types/node':
+        specifier: 'catalog:'
+        version: 26.6.13
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(@vitest/coverage-v8@5.1.2)(vite@8.4.6(@types/node@26.6.13)(jiti@2.7.0)(yaml@2.9.1))
+
+  packages/monitoring:
+    dependencies:
+      '@holdfast/block-device':
+        specifier: workspace:*
+        version: link:../block-device
+      '@holdfast/environment':
+        specifier: workspace:*
+        version: link:../environment
+      '@holdfast/item-store':
+        specifier: workspace:*
+        version: link:../item-store
+      '@holdfast/job-queue':
+        specifier: workspace:*
+        version: link:../job-queue
+      '@holdfast/lock-protocol':
+        specifier: workspace:*
+        version: link:../lock-protocol
+      '@holdfast/member':
+        specifier: workspace:*
+        version: link:../member
+      '@holdfast/object-store':
+        specifier: workspace:*
+        version: link:../object-store
+      '@holdfast/platform-node':
+        specifier: workspace:*
+        version: link:../platform-node
+      '@holdfast/text':
+        specifier: workspace:*
+        version: link:../text
+      '@holdfast/values':
+        specifier: workspace:*
+        version: link:../values
+      '@holdfast/volume':
+        specifier: workspace:*
+        version: link:../volume
+    devDependencies:
+      '@holdfast/memory-ports':
+        specifier: workspace:*
+        version: link:../../tooling/memory-ports
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../../tooling/tsconfig
+      '@opentelemetry/api':
+        specifier: 'catalog:'
+        version: 1.10.0
+      '@types/node':
+        specifier: 'catalog:'
+        version: 26.6.13
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(@vitest/coverage-v8@5.1.2)(vite@8.4.6(@types/node@26.6.13)(jiti@2.7.0)(yaml@2.9.1))
 
   packages/net-reliable:
     dependencies:
@@ -1863,6 +2022,9 @@ importers:
       '@holdfast/member':
         specifier: workspace:*
         version: link:../member
+      '@holdfast/monitoring':
+        specifier: workspace:*
+        version: link:../monitoring
       '@holdfast/net-reliable':
         specifier: workspace:*
         version: link:../net-reliable
@@ -2198,6 +2360,15 @@ importers:
       '@holdfast/member':
         specifier: workspace:*
         version: link:../member
+      '@holdfast/memory-budget':
+        specifier: workspace:*
+        version: link:../memory-budget
+      '@holdfast/mistakes':
+        specifier: workspace:*
+        version: link:../mistakes
+      '@holdfast/monitoring':
+        specifier: workspace:*
+        version: link:../monitoring
       '@holdfast/net-reliable':
         specifier: workspace:*
         version: link:../net-reliable
@@ -2321,6 +2492,9 @@ importers:
       '@holdfast/memory-ports':
         specifier: workspace:*
         version: link:../memory-ports
+      '@holdfast/mistakes':
+        specifier: workspace:*
+        version: link:../../packages/mistakes
       '@holdfast/processes':
         specifier: workspace:*
         version: link:../processes

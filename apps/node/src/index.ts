@@ -168,6 +168,14 @@ export type {
   SpaceOptions,
   TuneChange,
 } from "@holdfast/member";
+export type {
+  DatabaseStatus,
+  Overview,
+  ProcessDurability,
+  ProcessStatus,
+  QueueStatus,
+  WorkStatus,
+} from "@holdfast/monitoring";
 export type { EndpointOptions, VolumeEndpoint } from "@holdfast/volume-endpoint";
 export {
   type AppendOptions,
@@ -209,7 +217,6 @@ export {
   type AccessScan,
   checkVolume,
   connectToMember,
-  type DatabaseStatus,
   type GrowOptions,
   type GrowReport,
   httpOrigin,
@@ -219,10 +226,6 @@ export {
   openOrigin,
   openVolume,
   type OpenVolumeOptions,
-  type Overview,
-  type ProcessDurability,
-  type ProcessStatus,
-  type QueueStatus,
   renewTerms,
   type RenewTermsOptions,
   type RepairOptions,
@@ -232,9 +235,8 @@ export {
   type ValueEncoding,
   verifyBackup,
   Volume,
-  volumeOrigin,
   type VolumeBackupOptions,
-  type WorkStatus,
+  volumeOrigin,
 } from "@holdfast/volume-node";
 export type {
   DamageStatus,

@@ -11,7 +11,7 @@ import {
   ValueTooLongError,
   WEIGHTS,
 } from "@holdfast/item-store/internal";
-import { pendingCalls } from "@holdfast/volume-node";
+import { pendingCalls } from "@holdfast/memory-budget";
 import { Keyv } from "keyv";
 
 /** An asynchronous method of Keyv. */

@@ -7,7 +7,7 @@
 import { EventEmitter } from "node:events";
 import { checkText, numberIn, type OptionChecks, wrongType } from "@holdfast/environment/internal";
 import { checkAwaited } from "@holdfast/item-store/internal";
-import { pendingCalls } from "@holdfast/volume-node";
+import { pendingCalls } from "@holdfast/memory-budget";
 import { Keyv } from "keyv";
 import { type AdapterItems, adapterItemsOf, checkLimit, type ItemLifetimeOptions } from "@holdfast/database";
 import { likeKeyv5 } from "./keyv-6.ts";

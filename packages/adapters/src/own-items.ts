@@ -7,9 +7,10 @@
  * No failure is final: the calls that waited for a failed opening get its error, and the next call tries again.
  */
 import { WEIGHTS } from "@holdfast/item-store/internal";
+import { pendingCalls } from "@holdfast/memory-budget";
+import { outsideBodies } from "@holdfast/mistakes";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { ClosedError } from "@holdfast/volume";
-import { outsideBodies, pendingCalls } from "@holdfast/volume-node";
 import { type AdapterItems, adapterItemsOf, type Database, type Items, open } from "@holdfast/database";
 import { checkNoCodec, isLocation, mayBeSame, type Source } from "./source.ts";
 

@@ -1,5 +1,5 @@
 /* What each call counts among the pending ones, under a small limit. `pending-calls.long.test.ts` has the real limit, in a real heap. */
-import { pendingCalls } from "@holdfast/volume-node";
+import { pendingCalls } from "@holdfast/memory-budget";
 import { expect, onTestFinished, test } from "vitest";
 import type { Database, Transaction } from "../src/index.ts";
 import { evictable, openHere } from "./stage.ts";

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { SILENT_LOGGER } from "@holdfast/environment/internal";
-import { readQueues, sourceOfMember } from "@holdfast/volume-node";
+import { readQueues, sourceOfMember } from "@holdfast/monitoring";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { keepDefaultTimes, newFolder, Program, useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test } from "vitest";

@@ -1,7 +1,7 @@
 /* Bounds the JavaScript heap that the requests of one handler take, from their arrival until their responses are sent. */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { KIB, onAbort } from "@holdfast/environment/internal";
-import { HEAP_LIMIT_BYTES } from "@holdfast/volume-node";
+import { HEAP_LIMIT_BYTES } from "@holdfast/memory-budget";
 import { hangUpOf } from "./exchange.ts";
 import { HttpRefusal } from "./refusal.ts";
 

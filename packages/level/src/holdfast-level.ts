@@ -4,8 +4,9 @@
 import { checkFunction } from "@holdfast/environment/internal";
 import { type Bytes, type Change, Dataset } from "@holdfast/item-store";
 import { encodeChanges, WEIGHTS } from "@holdfast/item-store/internal";
+import { pendingCalls } from "@holdfast/memory-budget";
 import { ClosedError } from "@holdfast/volume";
-import { pendingCalls, Volume } from "@holdfast/volume-node";
+import { Volume } from "@holdfast/volume-node";
 import {
   type AbstractBatchOperation,
   type AbstractBatchOptions,

@@ -1,5 +1,5 @@
 import { COLLECTION_PROPERTIES } from "@holdfast/item-store/internal";
-import { asMigration } from "@holdfast/volume-node";
+import { asMigration } from "@holdfast/mistakes";
 import { expect, test } from "vitest";
 import { closing, newVolume, patientLevel } from "./rig.ts";
 

@@ -1,6 +1,7 @@
 export { formatDuration, parseDuration } from "./duration.ts";
 export { FileError, NotFoundError, UsageError } from "./errors.ts";
 export { isEncoded, KEY_ENCODINGS, type KeyEncoding, nameOfKey, parseKey } from "./key-encoding.ts";
+export { cursorName, readCursorName, targetId } from "./replication-cursor-name.ts";
 export { requirePosix } from "./require-posix.ts";
 export {
   formatBlocks,

@@ -1,5 +1,5 @@
+import { HEAP_LIMIT_BYTES } from "@holdfast/memory-budget";
 import { createNodeTransport, nodePorts } from "@holdfast/platform-node";
-import { HEAP_LIMIT_BYTES } from "./memory/heap-limit.ts";
 import {
   type ClientService,
   serveClients,

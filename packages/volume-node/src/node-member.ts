@@ -8,6 +8,7 @@ import {
   openMember,
   type OpenMemberOptions,
 } from "@holdfast/member/internal";
+import { HEAP_ROOM_BYTES, memoryBudget } from "@holdfast/memory-budget";
 import {
   FOLDER_LABEL,
   completeTiming,
@@ -30,8 +31,6 @@ import { folderEnlarger } from "./growing/folder-enlarger.ts";
 import { createLimiter } from "./limiter.ts";
 import { DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
 import type { OpenedVolume } from "./opened-volume.ts";
-import { memoryBudget } from "./memory/budget.ts";
-import { HEAP_ROOM_BYTES } from "./memory/heap-limit.ts";
 import { sharedMerges } from "./threads/merges/shared-merges.ts";
 import { privateTransport, withoutNeedOfLoopback } from "./private-transport.ts";
 

@@ -2,6 +2,7 @@
  * Events that are reported even when the other log lines of a member are dropped: an upgrade of the format, which cannot be undone, a
  * write that is left out, an unsafe mount, and states that may need an operator.
  */
+import { isThreadDeath } from "@holdfast/monitoring";
 import { longWaitText } from "@holdfast/volume/internal";
 import {
   BLOCK_BYTES,
@@ -14,7 +15,6 @@ import {
   suggestedCommand,
   withoutSecrets,
 } from "@holdfast/environment/internal";
-import { isThreadDeath } from "./threads/thread-deaths.ts";
 
 /** The notice for the facts of a log line. Undefined for other events. */
 export function noticeOf(url: string, facts: object): string | undefined {

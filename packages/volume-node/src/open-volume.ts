@@ -1,11 +1,11 @@
 /* The one loop that opens a volume: it makes an attempt, applies the remedy for its failure, and tries again. */
 import { checkText, optionsOf } from "@holdfast/environment/internal";
+import { guardOf } from "@holdfast/mistakes";
 import { attempt } from "./opening/attempt.ts";
 import { type OpenVolumeOptions, VOLUME_OPTIONS } from "./opening/options.ts";
 import { type AutomaticRemedy, Opening, type OpeningPlan } from "./opening/plan.ts";
 import { TermsRemedy } from "./opening/remedies/renew-terms.ts";
 import { Volume } from "./volume.ts";
-import { guardOf } from "./mistakes/handle-guard.ts";
 import type { VolumePort } from "./volume-port.ts";
 
 export type { OpenVolumeOptions };

@@ -13,12 +13,11 @@ import {
 } from "@holdfast/item-store/internal";
 import type { Lock, LockOptions } from "@holdfast/lock-client";
 import { type CloseOptions, Member, type MemberCalls, ReadOnlyError } from "@holdfast/member/internal";
+import { Monitor, type Overview } from "@holdfast/monitoring";
 import { ClosedError } from "@holdfast/volume";
 import { checkedBackup, type VolumeBackupOptions } from "./checked-backup.ts";
 import { checkOpenDevice } from "./checking/check-volume.ts";
 import { GROW_OPTIONS, type GrowOptions, type GrowReport } from "./growing/grow-options.ts";
-import { Monitor } from "./monitoring/monitor.ts";
-import type { Overview } from "./monitoring/overview.ts";
 import type { RepairOptions, RepairReport } from "./repairing/repair-types.ts";
 import { repairVolume } from "./repairing/repair-volume.ts";
 import { growDevice } from "./growing/grow-device.ts";

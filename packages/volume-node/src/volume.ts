@@ -50,14 +50,14 @@ import type {
   SpaceOptions,
   TuneChange,
 } from "@holdfast/member/internal";
+import type { HandleGuard } from "@holdfast/mistakes";
+import type { Overview } from "@holdfast/monitoring";
 import type { EndpointOptions, VolumeEndpoint } from "@holdfast/volume-endpoint";
 import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions } from "@holdfast/object-store";
 import type { ClientService, ServeClientsOptions } from "@holdfast/remote";
 import type { FenceReply, StatusReply, VolumeSpace, VolumeStatfs } from "@holdfast/volume";
 import type { VolumeBackupOptions } from "./checked-backup.ts";
 import type { GrowOptions, GrowReport } from "./growing/grow-options.ts";
-import type { HandleGuard } from "./mistakes/handle-guard.ts";
-import type { Overview } from "./monitoring/overview.ts";
 import type { RepairOptions, RepairReport } from "./repairing/repair-types.ts";
 import { startClientService } from "./client-service.ts";
 import type { VolumePort } from "./volume-port.ts";

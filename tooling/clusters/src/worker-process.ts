@@ -6,9 +6,10 @@ import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { inspect } from "node:util";
 import type { ContinuousBackup } from "@holdfast/backup";
+import { guardOf } from "@holdfast/mistakes";
 import { type FeedReader, type Happening, type Notebook, Workload } from "@holdfast/real-faults/workload";
 import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
-import { guardOf, openByPlan, type VolumePort } from "@holdfast/volume-node";
+import { openByPlan, type VolumePort } from "@holdfast/volume-node";
 import { HoldfastError, type Logger, Volume } from "holdfast";
 import type { Message, Order, Settings } from "./worker-protocol.ts";
 

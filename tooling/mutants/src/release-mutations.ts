@@ -2,7 +2,7 @@ import type { Mutation } from "./mutation.ts";
 
 const SOURCES = "packages/collection/src";
 const OPENING = "packages/database/src/collection";
-const CALLS = "packages/volume-node/src/mistakes/migration-calls.ts";
+const CALLS = "packages/mistakes/src/migration-calls.ts";
 
 /** The rules of rehearsals, of their results, and of the calls that open collections, broken. The model of an app's life catches them. */
 export const RELEASE_MUTATIONS: readonly Mutation[] = [
@@ -123,7 +123,7 @@ export const RELEASE_MUTATIONS: readonly Mutation[] = [
     omission: "a function that catches its refusal succeeds",
     edits: [
       {
-        file: "packages/volume-node/src/mistakes/running-functions.ts",
+        file: "packages/mistakes/src/running-functions.ts",
         text: "throw run.refusal;",
         replacement: ";",
       },

@@ -1,7 +1,7 @@
 /* What commands and calls report is what has happened. */
 import { randomBytes } from "node:crypto";
 import { CancelledError } from "@holdfast/environment";
-import { warningsOf } from "@holdfast/volume-node";
+import { warningsOf } from "@holdfast/monitoring";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { useWorkplace } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";

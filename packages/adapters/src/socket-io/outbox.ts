@@ -7,7 +7,7 @@
 import { Buffer } from "node:buffer";
 import { KIB, MIB } from "@holdfast/environment/internal";
 import { CommitQueueFullError, WEIGHTS } from "@holdfast/item-store/internal";
-import { pendingCalls } from "@holdfast/volume-node";
+import { pendingCalls } from "@holdfast/memory-budget";
 import type { Envelope } from "./envelope.ts";
 
 /** Half the size of the change log of a new database. A larger message is sent alone. */

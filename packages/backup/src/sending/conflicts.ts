@@ -1,7 +1,7 @@
 /* The errors of a database that is in conflict with another one at the same address. Each names the other, and the ways on. */
 import { pathOperand, suggestedCommand } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
-import { locationOf } from "@holdfast/volume-node";
+import { locationOf } from "@holdfast/monitoring";
 import type { History, Piece } from "../format/names.ts";
 import type { BucketAccess } from "../format/piece-file.ts";
 import { branchId } from "../history/branches.ts";

@@ -11,7 +11,7 @@ import {
   isRangeError,
   isTypeError,
 } from "@holdfast/environment/internal";
-import { arrivesTwice } from "@holdfast/volume-node";
+import { arrivesTwice } from "@holdfast/mistakes";
 
 /** The original message and stack of each error that has been annotated. */
 const originals: WeakMap<Error, { readonly message: string; readonly stack: string }> = new WeakMap();

@@ -4,7 +4,8 @@
  * Below it, calls share commits and are retried, and the caller's context is lost. The handles that Holdfast uses itself have no reporter.
  */
 import type { CallKind, CallMeter } from "@holdfast/item-store/internal";
-import { type CallTarget, type CallTelemetry, pendingCalls, type TracedCall } from "@holdfast/volume-node";
+import { pendingCalls } from "@holdfast/memory-budget";
+import type { CallTarget, CallTelemetry, TracedCall } from "@holdfast/monitoring";
 import { errorOfCall, outcomeOfCall } from "./call-errors.ts";
 
 /** Where the calls on a location are reported. */

@@ -13,7 +13,7 @@ import {
   pagesOf,
   WEIGHTS,
 } from "@holdfast/item-store/internal";
-import { RUNNING_CALLS_MAX } from "@holdfast/volume-node";
+import { RUNNING_CALLS_MAX } from "@holdfast/memory-budget";
 import type { CallReporter } from "./call-reporter.ts";
 import { LastingScan, type Surroundings } from "../items/lasting-scan.ts";
 import type { CallKeys } from "../order/call-line.ts";

@@ -9,6 +9,7 @@ import {
   isCollection,
   type TransactionPart,
 } from "@holdfast/item-store/internal";
+import { CallChecks, type Surroundings } from "@holdfast/mistakes";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import {
   ClientItems,
@@ -18,7 +19,6 @@ import {
   toWrite,
   watchItems,
 } from "@holdfast/remote";
-import { CallChecks, type Surroundings } from "@holdfast/volume-node";
 import { streamOfCall } from "../calls/call-errors.ts";
 import { subjectOf } from "../collection/called-store.ts";
 import { type Boundary, plainCalls } from "../collection/calls.ts";

@@ -8,6 +8,7 @@ import {
   type IndependenceOptions,
   type VolumeTransaction,
 } from "@holdfast/item-store/internal";
+import { guardOf, type HandleGuard } from "@holdfast/mistakes";
 import { nodeClock } from "@holdfast/platform-node";
 import {
   acrossClient,
@@ -17,7 +18,7 @@ import {
   RemoteVolume as DatasetsVolume,
   settingsOf,
 } from "@holdfast/remote";
-import { clientPorts, guardOf, type HandleGuard } from "@holdfast/volume-node";
+import { clientPorts } from "@holdfast/volume-node";
 import { outcomeOfCall } from "../calls/call-errors.ts";
 import type { Checking } from "../collection/options.ts";
 import type {

@@ -20,7 +20,7 @@ import {
   takeReadView,
   type TransactionPort,
 } from "@holdfast/item-store/internal";
-import { optionalRead } from "@holdfast/volume-node";
+import { optionalRead } from "@holdfast/mistakes";
 import { optionalToAwait } from "../calls/call-errors.ts";
 import { withinCall } from "../calls/within-call.ts";
 import { Items } from "../items/items.ts";

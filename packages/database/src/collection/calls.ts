@@ -1,7 +1,7 @@
 /* Runs the calls that a program makes on a collection: it checks each for mistakes, and reports it. */
 import type { QueryTrace } from "@holdfast/collection";
 import { type MaybePromise, settling } from "@holdfast/environment/internal";
-import { type CallChecks, outsideBodies } from "@holdfast/volume-node";
+import { type CallChecks, outsideBodies } from "@holdfast/mistakes";
 import type { CallReporter } from "../calls/call-reporter.ts";
 
 /** The calls that change records. */

@@ -21,7 +21,7 @@ import {
 } from "@holdfast/collection";
 import { optionsOf, signalOf } from "@holdfast/environment/internal";
 import { type Codec, DecodedWatcher, type Watcher, type WatchEvent } from "@holdfast/item-store/internal";
-import { asMigration, outsideBodies } from "@holdfast/volume-node";
+import { asMigration, outsideBodies } from "@holdfast/mistakes";
 import { type KeyWatchOptions, WATCH_OPTIONS } from "../items/items.ts";
 import { repeatAfter } from "../calls/remedies.ts";
 import type { JOIN } from "../transactions/transaction-types.ts";

@@ -1,7 +1,7 @@
 /* Opens the collections of a database. A program that has no collection never loads this file. */
 import type { RecordWriter } from "@holdfast/collection";
 import type { Durability } from "@holdfast/item-store/internal";
-import { CallChecks } from "@holdfast/volume-node";
+import { CallChecks } from "@holdfast/mistakes";
 import { CallReporter } from "../calls/call-reporter.ts";
 import { withinCall } from "../calls/within-call.ts";
 import { Items } from "../items/items.ts";

@@ -1,8 +1,8 @@
 /* Opens the collections of one call, for a member and for a client. None is created or written before all have passed their rehearsals. */
 import { applyReleases, type CollectionRehearsal, tryReleases } from "@holdfast/collection";
 import { cancellable, defer, warnProgrammer } from "@holdfast/environment/internal";
+import { isInMigration, outsideBodies } from "@holdfast/mistakes";
 import { backgroundClock, unlessCode } from "@holdfast/platform-node/internal";
-import { isInMigration, outsideBodies } from "@holdfast/volume-node";
 import { type Accessors, openOver, type Opened, releaseOf, type Wanted } from "./handle.ts";
 import type { Opening } from "./options.ts";
 

@@ -1,15 +1,10 @@
 /* The handle that `open` returns: the dataset "main", and the calls on the whole location. */
 import type { CollectionRehearsal, IndexDeclarations } from "@holdfast/collection";
 import { refusalOf } from "@holdfast/item-store/internal";
+import { outsideBodies } from "@holdfast/mistakes";
+import type { DatabaseStatus } from "@holdfast/monitoring";
 import { unlessCode } from "@holdfast/platform-node/internal";
-import {
-  type DatabaseStatus,
-  flushBackup,
-  outsideBodies,
-  type ValueEncoding,
-  Volume,
-  type VolumePort,
-} from "@holdfast/volume-node";
+import { flushBackup, type ValueEncoding, Volume, type VolumePort } from "@holdfast/volume-node";
 import {
   cancellable,
   checkText,

@@ -1,6 +1,6 @@
 /* The events of one handle. The membership refers to it only while it has a listener, so a dropped handle without one is freed. */
 import { type Cancel, checkFunction, optionsOf } from "@holdfast/environment/internal";
-import { outsideBodies } from "@holdfast/volume-node";
+import { outsideBodies } from "@holdfast/mistakes";
 import { checkReplaces, replacePredecessor, type ReplacingOptions } from "./replacing.ts";
 import type { Scope } from "./scope.ts";
 

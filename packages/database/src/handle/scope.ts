@@ -2,15 +2,10 @@
 import { type Cancel, cancellable, onAbort, withAnySignal } from "@holdfast/environment/internal";
 import { type CloseOptions, ReadOnlyError } from "@holdfast/member";
 import { type ItemOwner, WEIGHTS } from "@holdfast/item-store/internal";
+import { pendingCalls } from "@holdfast/memory-budget";
+import { refusalInMigration } from "@holdfast/mistakes";
 import { ClosedError } from "@holdfast/volume";
-import {
-  type Caller,
-  type Lasting,
-  type Membership,
-  pendingCalls,
-  refusalInMigration,
-  type VolumePort,
-} from "@holdfast/volume-node";
+import type { Caller, Lasting, Membership, VolumePort } from "@holdfast/volume-node";
 import { Shutdown } from "../queue/shutdown.ts";
 import type { SharedVolume } from "../opening/shared-volume.ts";
 

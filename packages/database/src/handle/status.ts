@@ -6,8 +6,8 @@ import {
   readContents,
   sourceOfMember,
   unknownHealth,
-  type VolumePort,
-} from "@holdfast/volume-node";
+} from "@holdfast/monitoring";
+import type { VolumePort } from "@holdfast/volume-node";
 import type { SharedVolume } from "../opening/shared-volume.ts";
 
 /** An election or a recovery usually ends within this many milliseconds. */

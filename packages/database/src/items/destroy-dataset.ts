@@ -4,7 +4,8 @@
  */
 import { hasCode, pathOperand, suggestedCommand } from "@holdfast/environment/internal";
 import { type DatasetInfo, DatasetStateError, isCopySnapshot, pastOf } from "@holdfast/item-store/internal";
-import { locationOf, type VolumePort } from "@holdfast/volume-node";
+import { locationOf } from "@holdfast/monitoring";
+import type { VolumePort } from "@holdfast/volume-node";
 import { ledgerNameOf } from "../limits/ledger-name.ts";
 
 const NOT_EMPTY = "ERR_HOLDFAST_DATASET_NOT_EMPTY";

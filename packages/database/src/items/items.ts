@@ -42,7 +42,8 @@ import {
   type Watcher,
   type WatchEvent,
 } from "@holdfast/item-store/internal";
-import { outsideMigration, pendingCalls, refusalInMigration } from "@holdfast/volume-node";
+import { pendingCalls } from "@holdfast/memory-budget";
+import { outsideMigration, refusalInMigration } from "@holdfast/mistakes";
 import {
   changeOf,
   INCREMENT_OPTIONS,

@@ -10,7 +10,8 @@ import {
   type ScanWays,
   WEIGHTS,
 } from "@holdfast/item-store/internal";
-import { type Lasting, pendingCalls } from "@holdfast/volume-node";
+import { pendingCalls } from "@holdfast/memory-budget";
+import type { Lasting } from "@holdfast/volume-node";
 import { errorOfCall } from "../calls/call-errors.ts";
 import { callersOf } from "../calls/caller.ts";
 import { steps } from "../handle/dropped.ts";

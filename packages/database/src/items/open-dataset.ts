@@ -13,9 +13,10 @@ import {
   isCollection,
   type Mistake,
 } from "@holdfast/item-store/internal";
+import { CallChecks, isInMigration } from "@holdfast/mistakes";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { encodingOf } from "@holdfast/values";
-import { CallChecks, isInMigration, type VolumePort } from "@holdfast/volume-node";
+import type { VolumePort } from "@holdfast/volume-node";
 import { DatasetEncoding } from "./dataset-encoding.ts";
 import { isLedgerName } from "../limits/ledger-name.ts";
 import { limitRequestOf, openLimit } from "../limits/open-limit.ts";

@@ -48,7 +48,8 @@ import {
   writeByLane,
 } from "@holdfast/item-store/internal";
 import { ReadOnlyError } from "@holdfast/member";
-import { memoryBudget, RUNNING_CALLS_MAX, type Work } from "@holdfast/volume-node";
+import { memoryBudget, RUNNING_CALLS_MAX } from "@holdfast/memory-budget";
+import type { Work } from "@holdfast/volume-node";
 import { SHORTAGES } from "../opening/errors.ts";
 import { LastingScan } from "./lasting-scan.ts";
 import type { SetOptions } from "../calls/options.ts";

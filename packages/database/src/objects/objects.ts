@@ -11,15 +11,10 @@ import {
   SIGNAL_OPTIONS,
   type SignalOptions,
 } from "@holdfast/environment/internal";
+import { CallChecks, isInMigration } from "@holdfast/mistakes";
 import type { AppendOptions, ObjectStore, OpenObject, PutOptions } from "@holdfast/object-store";
 import { WEIGHTS } from "@holdfast/item-store/internal";
-import {
-  CallChecks,
-  type IndependenceOptions,
-  isInMigration,
-  lastingStore,
-  openStores,
-} from "@holdfast/volume-node";
+import { type IndependenceOptions, lastingStore, openStores } from "@holdfast/volume-node";
 import { CallReporter, reportCalls } from "../calls/call-reporter.ts";
 import { closerOf, closeWithScope, steps } from "../handle/dropped.ts";
 import { ObjectWrites } from "./object-writes.ts";

@@ -1,12 +1,7 @@
 /* The entry point for most programs: a database that creates itself, grows and rejoins automatically. */
 import { hasCode, optionsOf } from "@holdfast/environment/internal";
-import {
-  capPathOf,
-  FIRST_SIZE_BYTES,
-  isUnfinishedCopy,
-  recordCap,
-  VOLUME_OPTIONS,
-} from "@holdfast/volume-node";
+import { isUnfinishedCopy } from "@holdfast/monitoring";
+import { capPathOf, FIRST_SIZE_BYTES, recordCap, VOLUME_OPTIONS } from "@holdfast/volume-node";
 import { MemberItems } from "@holdfast/item-store/internal";
 import { BackupOption } from "../backup/backup-option.ts";
 import { outcomeOfCall } from "../calls/call-errors.ts";

@@ -5,20 +5,18 @@ import { hasCode, Mutex, Semaphore, SILENT_LOGGER } from "@holdfast/environment/
 import { queueMicrotask } from "@holdfast/environment/real-time";
 import type { CallMeter } from "@holdfast/item-store/internal";
 import { type CloseOptions, Receipts } from "@holdfast/member";
+import { RUNNING_CALLS_MAX } from "@holdfast/memory-budget";
+import { WatchedBodies } from "@holdfast/mistakes";
+import { CallTelemetry, findTelemetry, type TelemetryApi } from "@holdfast/monitoring";
 import { nodeClock, processWarnings } from "@holdfast/platform-node/internal";
 import { type FormatState, PRESENT_FORMAT } from "@holdfast/values";
 import {
-  CallTelemetry,
-  findTelemetry,
   type Lasting,
   LastingVolume,
   openByPlan,
   type OpeningPlan,
-  RUNNING_CALLS_MAX,
   ServerThread,
-  type TelemetryApi,
   type VolumePort,
-  WatchedBodies,
   type Work,
 } from "@holdfast/volume-node";
 import { DatabaseBackup } from "../backup/database-backup.ts";

@@ -10,7 +10,8 @@ import {
   unlessAborted,
 } from "@holdfast/environment/internal";
 import { type Bytes, type DatasetPort, WEIGHTS } from "@holdfast/item-store/internal";
-import { pendingCalls, refusalInMigration, RUNNING_CALLS_MAX } from "@holdfast/volume-node";
+import { pendingCalls, RUNNING_CALLS_MAX } from "@holdfast/memory-budget";
+import { refusalInMigration } from "@holdfast/mistakes";
 import { errorOfCall, optionalToAwait } from "../calls/call-errors.ts";
 import { Bodies } from "./bodies.ts";
 import { endingOf, type TouchedKeys, extentOf, type KeyBounds } from "./extents.ts";

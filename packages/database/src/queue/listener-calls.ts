@@ -3,7 +3,7 @@
  * themselves.
  */
 import { defer } from "@holdfast/environment/internal";
-import { outsideBodies } from "@holdfast/volume-node";
+import { outsideBodies } from "@holdfast/mistakes";
 import { isCalledFrom } from "../calls/caller.ts";
 import { Alarm } from "./alarm.ts";
 

@@ -53,7 +53,7 @@ import {
   TAIL_KEY,
   type NewJob,
 } from "@holdfast/job-queue/internal";
-import { CallChecks, outsideBodies, outsideMigration } from "@holdfast/volume-node";
+import { CallChecks, outsideBodies, outsideMigration } from "@holdfast/mistakes";
 import { inBackground } from "../calls/background.ts";
 import { optionalToAwait, streamOfCall } from "../calls/call-errors.ts";
 import { CallReporter, reportCalls } from "../calls/call-reporter.ts";

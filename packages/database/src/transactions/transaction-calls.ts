@@ -17,7 +17,7 @@ import {
   type TransactionPort,
   userKeyBytes,
 } from "@holdfast/item-store/internal";
-import { optionalRead } from "@holdfast/volume-node";
+import { optionalRead } from "@holdfast/mistakes";
 import { keysOf, requireKey, timedOptionsOf } from "../items/arguments.ts";
 import { COUNT_OPTIONS, SET_OPTIONS, type KeyRangeOptions, pageRangeOf, rangeOf } from "../calls/options.ts";
 import type { CallKeys } from "../order/call-line.ts";

@@ -9,7 +9,8 @@ import type {
   EncodedEntry,
   ItemLifetime,
 } from "@holdfast/item-store/internal";
-import type { CallChecks, Lasting } from "@holdfast/volume-node";
+import type { CallChecks } from "@holdfast/mistakes";
+import type { Lasting } from "@holdfast/volume-node";
 import type { DatasetEncoding } from "../items/dataset-encoding.ts";
 import type { LaterWork } from "./later-work.ts";
 import type { CountOptions, KeyRangeOptions, PageOptions, SetOptions, WhenFull } from "../calls/options.ts";

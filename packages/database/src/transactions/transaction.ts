@@ -23,7 +23,8 @@ import {
   TransactionPort,
   WEIGHTS,
 } from "@holdfast/item-store/internal";
-import { type BoundHandle, type Membership, OptionalWrites } from "@holdfast/volume-node";
+import { OptionalWrites } from "@holdfast/mistakes";
+import type { BoundHandle, Membership } from "@holdfast/volume-node";
 import type { DatasetEncoding } from "../items/dataset-encoding.ts";
 import { Tally, TallyShards } from "../limits/tally.ts";
 import { noteThrownByProgram } from "../calls/call-errors.ts";

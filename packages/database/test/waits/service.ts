@@ -1,7 +1,7 @@
 /* A service in a process of its own. It counts time in the ticks of its own timer, so a busy machine makes no call late. */
+import type { DatabaseStatus } from "@holdfast/monitoring";
 import { type Child, start } from "@holdfast/processes";
 import { HOLDFAST } from "@holdfast/workplace";
-import type { DatabaseStatus } from "@holdfast/volume-node";
 import type { OpenOptions } from "../../src/index.ts";
 
 /** How a call has ended; "waiting" if it has not. `text` has the messages of the error and its causes. */

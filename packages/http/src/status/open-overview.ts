@@ -2,7 +2,7 @@
  * The overview for everybody: figures, and the names of queues and datasets. Each field is named here, so that a new one with a program's
  * text is not published by accident. A process appears under its rid, and all stores as one.
  */
-import type { CacheOverview, Overview } from "@holdfast/volume-node";
+import type { CacheOverview, Overview } from "@holdfast/monitoring";
 
 type Holdings = NonNullable<Overview["holdings"]>;
 

@@ -1,7 +1,7 @@
 /* An overview in the text format of Prometheus. Every member gives the figures of the whole cluster. */
 import { BUCKET_BOUNDS_MS, CALL_KINDS, callsIn, type Tally } from "@holdfast/item-store/internal";
 import { JOB_STATES } from "@holdfast/job-queue/internal";
-import { type CacheOverview, MEMBER_STATES, type MemberOverview, type Overview } from "@holdfast/volume-node";
+import { type CacheOverview, MEMBER_STATES, type MemberOverview, type Overview } from "@holdfast/monitoring";
 import { type Metric, metricsText, type Sample } from "./metrics-text.ts";
 
 /** Without an overview there is only `holdfast_up 0`: old figures would hide the outage. */

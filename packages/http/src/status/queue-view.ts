@@ -16,7 +16,7 @@ import {
   type Schedule,
   type StoredPage,
 } from "@holdfast/job-queue/internal";
-import { abandonedJobs, type QueueSource, type QueueStatus, readQueue } from "@holdfast/volume-node";
+import { abandonedJobs, type QueueSource, type QueueStatus, readQueue } from "@holdfast/monitoring";
 import type { PagePlace } from "../page-trail.ts";
 import { HttpRefusal } from "../refusal.ts";
 

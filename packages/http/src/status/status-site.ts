@@ -11,7 +11,8 @@ import {
   signalWithin,
   SILENT_LOGGER,
 } from "@holdfast/environment/internal";
-import { type Overview, readsOfDataset, reused, type Volume } from "@holdfast/volume-node";
+import { type Overview, readsOfDataset, reused } from "@holdfast/monitoring";
+import type { Volume } from "@holdfast/volume-node";
 import { checkHost } from "../host-check.ts";
 import { HttpRefusal } from "../refusal.ts";
 import { type RequestTarget, targetOf } from "../request-target.ts";

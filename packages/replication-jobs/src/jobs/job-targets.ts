@@ -6,7 +6,7 @@
  * Otherwise the run makes the copy, and the new target is unconfirmed until its owner accepts it.
  */
 import { type DatasetState, HoldfastError, suggestedCommand } from "@holdfast/environment";
-import { cursorName } from "@holdfast/volume-node";
+import { cursorName } from "@holdfast/text";
 import type { TargetMount } from "../sides/target-mount.ts";
 import type { ReplicationJob } from "./replication-job.ts";
 

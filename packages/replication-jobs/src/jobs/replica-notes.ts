@@ -1,7 +1,7 @@
 /* Notes on the expected differences between a volume and its replica. They are not errors. */
 import { type DatasetState, pathOperand, suggestedCommand } from "@holdfast/environment/internal";
+import { counted } from "@holdfast/monitoring";
 import { type DatasetOutcome, namesText } from "@holdfast/replication/internal";
-import { counted } from "@holdfast/volume-node";
 import type { RunVolumes } from "./volume-run.ts";
 
 /** A run that has ended, and the datasets of both sides before it, by their paths. */

@@ -3,7 +3,7 @@
  * the snapshots last sent is another disk, and gets its own cursor.
  */
 import type { DatasetState, DatasetVersion } from "@holdfast/environment";
-import { targetId } from "@holdfast/volume-node";
+import { targetId } from "@holdfast/text";
 import type { KnownTarget, SideListings } from "./job-targets.ts";
 
 /** Decides which of the targets with the same identity is present. `id` is derived from that identity. */

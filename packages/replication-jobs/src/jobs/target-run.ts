@@ -9,7 +9,7 @@ import {
   messageOf,
 } from "@holdfast/environment/internal";
 import { changeDataset, type PatienceOptions, withPatience } from "@holdfast/replication/internal";
-import { targetId } from "@holdfast/volume-node";
+import { targetId } from "@holdfast/text";
 import { type ReplicationJobTargets, UNIDENTIFIED } from "./job-targets.ts";
 import type { WatchedListing } from "./watched-listing.ts";
 

@@ -17,6 +17,7 @@ import {
 } from "@holdfast/item-store/internal";
 import type { LockList } from "@holdfast/lock-protocol";
 import { fenceOptionsOf, type TuneChange, tuneRequestOf } from "@holdfast/member/internal";
+import type { CallChecks } from "@holdfast/mistakes";
 import { nodeClock } from "@holdfast/platform-node";
 import {
   AskedScans,
@@ -44,7 +45,6 @@ import {
   writeItems,
 } from "@holdfast/remote";
 import type { FenceReply, StatusReply } from "@holdfast/volume";
-import type { CallChecks } from "../mistakes/call-checks.ts";
 import type { Access, AccessFence, AccessScan, VolumeCaller } from "./access.ts";
 
 /** Accesses a volume through a caller. Each call looks up its dataset by name. */

@@ -5,11 +5,10 @@ import {
   type SignalOptions,
   signalWithin,
 } from "@holdfast/environment/internal";
+import { CallChecks, WatchedBodies } from "@holdfast/mistakes";
 import { MemberGoneError } from "@holdfast/remote";
 import { nodeClock } from "@holdfast/platform-node";
 import { superOf } from "../files/super-of.ts";
-import { CallChecks } from "../mistakes/call-checks.ts";
-import { WatchedBodies } from "../mistakes/watched-bodies.ts";
 import type { Access } from "./access.ts";
 import { isAbandoned } from "./admin/admin-socket.ts";
 import { CommandAccess } from "./command-access.ts";

@@ -4,9 +4,9 @@ import { hostname } from "node:os";
 import { resolve, sep } from "node:path";
 import { devicePath, isOnNetwork } from "@holdfast/block-device/internal";
 import { withoutSecrets } from "@holdfast/environment/internal";
+import { locationOf } from "@holdfast/monitoring";
 import { BACKUP_PLACE_LENGTH } from "@holdfast/volume/internal";
 import { statOf } from "./folders.ts";
-import { locationOf } from "../monitoring/volume-names.ts";
 
 /** The location in the form that `holdfast restore` takes as its target. */
 export function backupLocationOf(url: string): string {

@@ -2,8 +2,8 @@
 import { availableParallelism, loadavg } from "node:os";
 import { type Cancel, type Logger, visible, withoutSecrets } from "@holdfast/environment/internal";
 import type { Awaited } from "@holdfast/member/internal";
+import { locationOf } from "@holdfast/monitoring";
 import { backgroundClock } from "@holdfast/platform-node/internal";
-import { locationOf } from "../monitoring/volume-names.ts";
 
 /** Waits are counted in timer ticks of this length, so that a paused process does not warn when it resumes. */
 const LOOK_EVERY_MS = 1000;

@@ -12,6 +12,7 @@ import { devicePath, isOnNetwork, openBlockDevice } from "@holdfast/block-device
 import { BLOCK_BYTES, checkLive, sleep } from "@holdfast/environment/internal";
 import { rename, rm } from "@holdfast/host/internal";
 import { type Member, VolumeCopy } from "@holdfast/member/internal";
+import { locationOf } from "@holdfast/monitoring";
 import { nodeClock } from "@holdfast/platform-node";
 import { UsageError } from "@holdfast/text";
 import { VOLUME_NAME } from "@holdfast/volume/internal";
@@ -24,7 +25,6 @@ import { capPathOf, readCap } from "../growing/size-cap.ts";
 import type { OpeningPlan } from "../opening/plan.ts";
 import type { VolumePort } from "../volume-port.ts";
 import { fillDraft } from "./fill-draft.ts";
-import { locationOf } from "../monitoring/volume-names.ts";
 
 /** The sizes of the file before and after. */
 export interface ShrinkReport {

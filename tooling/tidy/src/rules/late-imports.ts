@@ -9,7 +9,7 @@ const LATE_IMPORT = /(?<![.`\w]|async )import\((?!\s*"node:)|\bcreateRequire\(/g
 /** The files that may have one such call. */
 const EXCEPTIONS: ReadonlySet<string> = new Set([
   // A static import of an optional package would fail for everyone who lacks it.
-  "packages/volume-node/src/monitoring/find-telemetry.ts",
+  "packages/monitoring/src/find-telemetry.ts",
   "packages/origins/src/s3/sdk.ts",
   // It imports during `open`, and the installed package has that code in memory.
   "packages/database/src/backup/backup-option.ts",

@@ -1,7 +1,7 @@
 /* Chooses the columns for the records of a page, and fills their cells. */
 import { elementsAt, valueAt } from "@holdfast/collection";
 import { type Content, markup, shownName } from "@holdfast/http";
-import { shortened } from "@holdfast/volume-node";
+import { shortened } from "@holdfast/monitoring";
 import { IN_CELL, shownField } from "./values.ts";
 
 /** A field gets a column if this share of the records has it. */

@@ -2,7 +2,7 @@
 import { inspect, types } from "node:util";
 import { folded } from "@holdfast/collection";
 import { type Content, markup, shownName } from "@holdfast/http";
-import { shortened } from "@holdfast/volume-node";
+import { shortened } from "@holdfast/monitoring";
 import { textOfTemporal } from "../output/inspected.ts";
 import { shownText } from "./stored-text.ts";
 import { IN_CELL, isIterable } from "./values.ts";

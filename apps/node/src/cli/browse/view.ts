@@ -1,7 +1,7 @@
 /* What a page is asked for, and what it shows. */
 import type { Collection, Database } from "@holdfast/database";
 import type { Content, QueueView } from "@holdfast/http";
-import type { WorkStatus } from "@holdfast/volume-node";
+import type { WorkStatus } from "@holdfast/monitoring";
 
 /** The rows of one page. */
 export const PAGE_COUNT = 25;

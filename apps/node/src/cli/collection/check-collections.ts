@@ -8,8 +8,9 @@ import {
 import { SILENT_LOGGER } from "@holdfast/environment/internal";
 import { type DatasetInfo, isCollection } from "@holdfast/item-store/internal";
 import { NoRestError } from "@holdfast/member/internal";
+import { counted } from "@holdfast/monitoring";
 import { describeDatasets } from "@holdfast/remote";
-import { counted, superOf, Volume } from "@holdfast/volume-node";
+import { superOf, Volume } from "@holdfast/volume-node";
 import { interruptible } from "../ending.ts";
 import { reindexCommand } from "../output/loss-text.ts";
 import { toJson } from "../output/output.ts";

@@ -19,6 +19,7 @@ import {
   RecordReader,
 } from "@holdfast/collection";
 import { hasCode, HoldfastError } from "@holdfast/environment/internal";
+import { counted } from "@holdfast/monitoring";
 import {
   DESCRIPTION_FIELD,
   type ImportedChange,
@@ -28,7 +29,7 @@ import {
   type TypedFields,
 } from "@holdfast/records";
 import { UsageError } from "@holdfast/text";
-import { type CommandAccess, counted } from "@holdfast/volume-node";
+import type { CommandAccess } from "@holdfast/volume-node";
 import { checkIncluded } from "../input/stored-format.ts";
 import { isUnreadable } from "../reach/present-items.ts";
 import type { FoundCollection } from "../reach/with-items.ts";

@@ -12,9 +12,10 @@ import {
 } from "@holdfast/collection";
 import { hasCode, messageOf } from "@holdfast/environment/internal";
 import { type DatasetInfo, isCollection } from "@holdfast/item-store/internal";
+import { counted } from "@holdfast/monitoring";
 import { describeDatasets } from "@holdfast/remote";
 import { NotFoundError, UsageError } from "@holdfast/text";
-import { type CommandAccess, counted, writtenDataset } from "@holdfast/volume-node";
+import { type CommandAccess, writtenDataset } from "@holdfast/volume-node";
 import { checkIncluded } from "../input/stored-format.ts";
 import { print, printWarning, toJson } from "../output/output.ts";
 import { Progress } from "../output/progress.ts";

@@ -7,7 +7,7 @@ import {
   verifyMoments,
 } from "@holdfast/backup";
 import { pathOperand, suggestedCommand } from "@holdfast/environment/internal";
-import { counted } from "@holdfast/volume-node";
+import { counted } from "@holdfast/monitoring";
 import { interruptible } from "../ending.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { byteCounter, type ProgressStyle, transferText, withByteProgress } from "../output/byte-progress.ts";

@@ -3,14 +3,9 @@ import { ContinuousBackup } from "@holdfast/backup";
 import { LocationError, openGrowing } from "@holdfast/database";
 import { hasCode, signalWithin, unlessAborted } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
+import { isUnfinishedCopy, locationOf } from "@holdfast/monitoring";
 import { formatDuration } from "@holdfast/text";
-import {
-  flushBackup,
-  isUnfinishedCopy,
-  LastingVolume,
-  locationOf,
-  type VolumePort,
-} from "@holdfast/volume-node";
+import { flushBackup, LastingVolume, type VolumePort } from "@holdfast/volume-node";
 import { MemberItems } from "@holdfast/item-store/internal";
 import { withEnding } from "../ending.ts";
 import { byteCounter, type Transfer, transferText, withByteProgress } from "../output/byte-progress.ts";

@@ -2,10 +2,10 @@
 import { devicePath } from "@holdfast/block-device/internal";
 import { invariant, OWNER_MODE } from "@holdfast/environment/internal";
 import type { BackupInfo, BackupOptions, SkippedDamage } from "@holdfast/member";
+import { counted } from "@holdfast/monitoring";
 import { FileError, timeText, UsageError } from "@holdfast/text";
 import {
   checkBackupTarget,
-  counted,
   countSnapshots,
   isTheVolume,
   LEFT_BEHIND,

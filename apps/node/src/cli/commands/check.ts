@@ -1,8 +1,9 @@
 /* `holdfast check`: prints what is damaged, and what to do. */
 import { isUtf8 } from "node:buffer";
 import type { CheckReport, DamagedItems, Finding } from "@holdfast/check";
+import { counted } from "@holdfast/monitoring";
 import { isMemberAddress, needsDisk } from "@holdfast/remote";
-import { checkVolume, counted } from "@holdfast/volume-node";
+import { checkVolume } from "@holdfast/volume-node";
 import { interruptible } from "../ending.ts";
 import { ExitCode } from "../exit-codes.ts";
 import { type ProgressStyle, transferText, withByteProgress } from "../output/byte-progress.ts";

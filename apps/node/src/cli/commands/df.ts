@@ -1,8 +1,9 @@
 /* `holdfast df`: shows how the space of a volume is used. */
 import { BLOCK_BYTES } from "@holdfast/environment";
+import { fullnessWarnings } from "@holdfast/monitoring";
 import { describeDatasets, measureSpace } from "@holdfast/remote";
 import { formatSize, tableLines } from "@holdfast/text";
-import { fullnessWarnings, superOf } from "@holdfast/volume-node";
+import { superOf } from "@holdfast/volume-node";
 import {
   blockCountOf,
   type DatasetSpace,

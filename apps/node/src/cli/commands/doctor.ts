@@ -1,7 +1,7 @@
 /* `holdfast doctor`: prints each finding, and what to do. */
 import { withoutSecrets } from "@holdfast/environment";
+import { counted } from "@holdfast/monitoring";
 import { isMemberAddress, needsDisk } from "@holdfast/remote";
-import { counted } from "@holdfast/volume-node";
 import { type ExamineOptions, examineVolume } from "../doctor/examine-volume.ts";
 import type { Finding } from "../doctor/finding.ts";
 import { interruptible } from "../ending.ts";

@@ -4,10 +4,11 @@
 import { hostname, userInfo } from "node:os";
 import { hexId, pathOperand, suggestedCommand } from "@holdfast/environment/internal";
 import type { EndsChoice, EndsReport, UnconfirmedProcess } from "@holdfast/member/internal";
+import { counted } from "@holdfast/monitoring";
 import { isMemberAddress } from "@holdfast/remote";
 import { formatBlocks, tableLines, UsageError } from "@holdfast/text";
 import type { QuarantineStatus, StatusReply } from "@holdfast/volume";
-import { type CommandAccess, counted } from "@holdfast/volume-node";
+import type { CommandAccess } from "@holdfast/volume-node";
 import { withEnding } from "../ending.ts";
 import { print, printWarning } from "../output/output.ts";
 import { type ReachOptions, superForCommand, withAccess, withRunningMember } from "../reach/reach.ts";

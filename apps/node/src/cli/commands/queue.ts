@@ -15,16 +15,10 @@ import {
   type StoredPage,
   summaryOf,
 } from "@holdfast/job-queue/internal";
+import { abandonedJobs, counted, limitTexts, readQueues, textOf } from "@holdfast/monitoring";
 import { cancelJobs, changeQueue, pauseQueue, QUEUE_IDS_MAX, unscheduleQueue } from "@holdfast/remote";
 import { NotFoundError, tableOr, UsageError } from "@holdfast/text";
-import {
-  abandonedJobs,
-  type CommandAccess,
-  counted,
-  limitTexts,
-  readQueues,
-  textOf,
-} from "@holdfast/volume-node";
+import type { CommandAccess } from "@holdfast/volume-node";
 import {
   jobDocument,
   jobLines,

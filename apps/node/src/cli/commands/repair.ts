@@ -3,10 +3,10 @@ import type { Finding } from "@holdfast/check";
 import { hexId, pathOperand, suggestedCommand } from "@holdfast/environment/internal";
 import { isCollection } from "@holdfast/item-store/internal";
 import type { JournalLoss } from "@holdfast/member/internal";
+import { counted } from "@holdfast/monitoring";
 import { isMemberAddress, needsDisk } from "@holdfast/remote";
 import type { DatasetLoss } from "@holdfast/volume";
 import {
-  counted,
   findUnseenUser,
   hasEarlierFormat,
   InUseError,

@@ -10,6 +10,7 @@ import {
   suggestedCommand,
 } from "@holdfast/environment/internal";
 import { type BackupInfo, NoRestError } from "@holdfast/member";
+import { locationOf } from "@holdfast/monitoring";
 import { FileError, UsageError } from "@holdfast/text";
 import { ENCODING_PROPERTY, VALUES_PROPERTY } from "@holdfast/values";
 import {
@@ -18,7 +19,6 @@ import {
   findUnseenUser,
   LEFT_BEHIND,
   LEFT_BEHIND_NOTE,
-  locationOf,
   openVolume,
   restoreVolumeBy,
   type RestoreVolumeOptions,

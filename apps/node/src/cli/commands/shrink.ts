@@ -1,7 +1,8 @@
 /* `holdfast shrink`. */
 import { Growth } from "@holdfast/database";
+import { locationOf } from "@holdfast/monitoring";
 import { formatSize } from "@holdfast/text";
-import { locationOf, shrinkFolder } from "@holdfast/volume-node";
+import { shrinkFolder } from "@holdfast/volume-node";
 import { interruptible } from "../ending.ts";
 import { print } from "../output/output.ts";
 import { joinWith, type ReachOptions, superForCommand } from "../reach/reach.ts";

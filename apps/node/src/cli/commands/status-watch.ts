@@ -1,15 +1,10 @@
 /* `holdfast status --watch`. After its first frame it survives the loss of members and servers, and reports when it gets no answer. */
 import { HoldfastError, sleep, visible } from "@holdfast/environment";
+import { healthOf, type Overview, readContents } from "@holdfast/monitoring";
 import { nodeClock } from "@holdfast/platform-node";
 import { takeOverview } from "@holdfast/remote";
 import { formatBlocks, parseCount, timeText } from "@holdfast/text";
-import {
-  type CommandAccess,
-  defaultName,
-  healthOf,
-  type Overview,
-  readContents,
-} from "@holdfast/volume-node";
+import { type CommandAccess, defaultName } from "@holdfast/volume-node";
 import { withEnding } from "../ending.ts";
 import { type Health, healthLines } from "../output/health-text.ts";
 import { toJson, writeOut } from "../output/output.ts";

@@ -3,7 +3,8 @@
  * restore has already claimed the address, before it read the backup.
  */
 import { HoldfastError, pathOperand, suggestedCommand } from "@holdfast/environment/internal";
-import { locationOf, superOf, volumeInFolder } from "@holdfast/volume-node";
+import { locationOf } from "@holdfast/monitoring";
+import { superOf, volumeInFolder } from "@holdfast/volume-node";
 import { FORMAT_VERSION, VolumeError } from "@holdfast/volume/internal";
 import type { BackupSource } from "../input/backup-input.ts";
 import { describeError } from "../output/output.ts";

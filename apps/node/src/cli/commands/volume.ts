@@ -3,11 +3,7 @@
  */
 import { devicePath, warnOfMount } from "@holdfast/block-device/internal";
 import { hexId } from "@holdfast/environment/internal";
-import { describeDatasets, measureSpace } from "@holdfast/remote";
-import { formatBlocks, formatSize } from "@holdfast/text";
 import {
-  copyOnWriteOf,
-  defaultName,
   durabilityOf,
   durabilityText,
   fullnessWarnings,
@@ -15,11 +11,12 @@ import {
   healthOf,
   hungWarnings,
   isUnfinishedCopy,
-  makeVolumeBy,
-  noticeLog,
   readContents,
   textOf,
-} from "@holdfast/volume-node";
+} from "@holdfast/monitoring";
+import { describeDatasets, measureSpace } from "@holdfast/remote";
+import { formatBlocks, formatSize } from "@holdfast/text";
+import { copyOnWriteOf, defaultName, makeVolumeBy, noticeLog } from "@holdfast/volume-node";
 import { longWaitText, type MemberStatus, type StatusReply } from "@holdfast/volume/internal";
 import { sourceOfAccess } from "../reach/queue-source.ts";
 import { interruptible } from "../ending.ts";

@@ -1,9 +1,10 @@
 /* Makes the bytes that `put` stores. It refuses a value that programs would get changed, and an edit that has lost the types of its item. */
 import { HoldfastError } from "@holdfast/environment";
+import { shortened } from "@holdfast/monitoring";
 import { lossIn, lossText, TYPES_FIELD } from "@holdfast/records";
 import { UsageError } from "@holdfast/text";
 import { problemOfItem, recordedEncodingOf, shownEncodingOf } from "@holdfast/values";
-import { type CommandAccess, shortened } from "@holdfast/volume-node";
+import type { CommandAccess } from "@holdfast/volume-node";
 import { toExportedKey } from "../options/record-format.ts";
 import { readerOfEncoding, structuredValueOf } from "../output/structured-text.ts";
 import { itemCheckFor, propertiesIn, type ValueForm, valueInForm } from "./readable-items.ts";

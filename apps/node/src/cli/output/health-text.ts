@@ -1,5 +1,4 @@
 /* The first lines of a status. Scripts find the later lines by their first words, so these lines begin with different words. */
-import { formatDuration, formatSize, timeText } from "@holdfast/text";
 import {
   backupStateText,
   type DatabaseStatus,
@@ -10,7 +9,8 @@ import {
   type ProcessStatus,
   sizeText,
   workText,
-} from "@holdfast/volume-node";
+} from "@holdfast/monitoring";
+import { formatDuration, formatSize, timeText } from "@holdfast/text";
 import { queuesLines } from "./queue-text.ts";
 
 /** The parts of a {@link DatabaseStatus} that the lines show. */

@@ -1,8 +1,8 @@
 /* Jobs and schedules as lines of text, and as JSON. A value is shown as its JSON, with the types that JSON lacks beside it. */
 import { decodedJob, type Schedule, scheduleInfoOf, type StoredJob } from "@holdfast/job-queue/internal";
+import { shortened, timingText, typesText } from "@holdfast/monitoring";
 import { tableOr, timeText } from "@holdfast/text";
 import { notesOfMarkedJson } from "@holdfast/values";
-import { shortened, timingText, typesText } from "@holdfast/volume-node";
 
 /** The characters of a value or of an error in a row of a table. */
 const SHOWN_LENGTH_MAX = 60;

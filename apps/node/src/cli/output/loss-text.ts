@@ -4,8 +4,8 @@ import type { DamagedObject } from "@holdfast/check";
 import { hexId, pathOperand, suggestedCommand } from "@holdfast/environment/internal";
 import { type LostItems, lostItemsText, shownKey } from "@holdfast/item-store/internal";
 import type { JournalLoss } from "@holdfast/member/internal";
+import { counted } from "@holdfast/monitoring";
 import type { DatasetLoss } from "@holdfast/volume";
-import { counted } from "@holdfast/volume-node";
 
 /** One line for each known key, and one for the others. `holders` names datasets and snapshots. */
 export function lostItemLines(verb: string, holders: string, lost: LostItems): readonly string[] {

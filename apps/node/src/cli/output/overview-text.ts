@@ -1,6 +1,5 @@
 /* An overview for a terminal. The lists that may be long come last. */
 import { CALL_KINDS } from "@holdfast/item-store";
-import { formatDuration, formatSize, tableLines } from "@holdfast/text";
 import {
   ageText,
   CALL_TITLES,
@@ -9,7 +8,8 @@ import {
   formatRate,
   type LockParty,
   type Overview,
-} from "@holdfast/volume-node";
+} from "@holdfast/monitoring";
+import { formatDuration, formatSize, tableLines } from "@holdfast/text";
 import { QUEUE_HEAD, queueRow } from "./queue-text.ts";
 
 type Row = readonly string[];

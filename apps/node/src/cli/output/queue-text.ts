@@ -1,6 +1,6 @@
 /* Queues as lines of text. */
+import { limitTexts, type QueueStatus } from "@holdfast/monitoring";
 import { formatDuration } from "@holdfast/text";
-import { limitTexts, type QueueStatus } from "@holdfast/volume-node";
 
 /** The head of a table of queues. */
 export const QUEUE_HEAD: readonly string[] = [

@@ -4,8 +4,9 @@
  * The interrupted call may or may not take effect.
  */
 import { defer, hexId, signalWithin, unlessAborted } from "@holdfast/environment/internal";
+import { fullnessWarnings } from "@holdfast/monitoring";
 import { type Call, type CallOptions, describeDatasets, readStatus } from "@holdfast/remote";
-import { fullnessWarnings, type VolumeCaller } from "@holdfast/volume-node";
+import type { VolumeCaller } from "@holdfast/volume-node";
 import { type LongWait, longWaitText, type StatusReply } from "@holdfast/volume/internal";
 import { UnavailableError } from "../exit-codes.ts";
 import { probeServer } from "./probe-server.ts";

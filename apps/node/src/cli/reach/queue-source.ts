@@ -1,8 +1,9 @@
 /* The items of queues and collections, as commands read them. */
 import { utf8 } from "@holdfast/environment";
 import type { TextItem, TextReads } from "@holdfast/item-store/internal";
+import type { QueueSource } from "@holdfast/monitoring";
 import { describeDatasets } from "@holdfast/remote";
-import type { CommandAccess, QueueSource } from "@holdfast/volume-node";
+import type { CommandAccess } from "@holdfast/volume-node";
 
 /** The way through a command's access, which may be to a volume at rest. */
 export function sourceOfAccess(access: CommandAccess): QueueSource {

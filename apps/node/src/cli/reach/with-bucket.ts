@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { type Bucket, openBucket } from "@holdfast/backup";
 import { type Logger, messageOf, SILENT_LOGGER } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
+import { locationOf } from "@holdfast/monitoring";
 import { UsageError } from "@holdfast/text";
-import { locationOf } from "@holdfast/volume-node";
 import { VOLUME_NAME } from "@holdfast/volume/internal";
 import { printWarning } from "../output/output.ts";
 

@@ -3,6 +3,7 @@
  * were already in sync.
  */
 import type { DatasetVersion } from "@holdfast/environment";
+import { counted } from "@holdfast/monitoring";
 import type {
   DatasetResult,
   ReplicationJob,
@@ -10,7 +11,6 @@ import type {
   SidePruning,
 } from "@holdfast/replication-jobs";
 import { tableLines } from "@holdfast/text";
-import { counted } from "@holdfast/volume-node";
 import { sizeOf } from "./replicate-progress.ts";
 
 /** States as people read them. */

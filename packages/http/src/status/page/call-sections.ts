@@ -1,6 +1,5 @@
 /* Rates and latencies: one card for each kind of call, since their scales lie far apart. */
 import { CALL_KINDS, type CallKind } from "@holdfast/item-store";
-import { formatDuration } from "@holdfast/text";
 import {
   CALL_TITLES,
   formatLatency,
@@ -8,7 +7,8 @@ import {
   formatShare,
   type Overview,
   type Rates,
-} from "@holdfast/volume-node";
+} from "@holdfast/monitoring";
+import { formatDuration } from "@holdfast/text";
 import { type Markup, markup } from "./markup.ts";
 import { chart, spanMsOf } from "./pictures.ts";
 

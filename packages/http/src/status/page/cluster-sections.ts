@@ -1,5 +1,4 @@
 /* The summary, errors, members, elections and locks. */
-import { formatDuration, formatSize, timeText } from "@holdfast/text";
 import {
   backupStateText,
   counted,
@@ -12,7 +11,8 @@ import {
   namesText,
   type Overview,
   sizeText,
-} from "@holdfast/volume-node";
+} from "@holdfast/monitoring";
+import { formatDuration, formatSize, timeText } from "@holdfast/text";
 import { type Markup, markup, shownName } from "./markup.ts";
 import { bar, list } from "./pictures.ts";
 

@@ -1,5 +1,5 @@
 /* The status page of a whole volume. */
-import type { Overview } from "@holdfast/volume-node";
+import type { Overview } from "@holdfast/monitoring";
 import { callsSection } from "./call-sections.ts";
 import {
   electionsSection,

@@ -1,6 +1,6 @@
 /* Bars, charts and lists. Sizes are attributes of SVG, because the page's policy forbids style attributes. */
+import type { Overview, Rates } from "@holdfast/monitoring";
 import { formatDuration } from "@holdfast/text";
-import type { Overview, Rates } from "@holdfast/volume-node";
 import { type Content, type Markup, markup, shownName } from "./markup.ts";
 
 /** One line of a chart. */

@@ -1,6 +1,5 @@
 /* The page of one queue: its jobs by state, and its schedules. */
 import type { JobState, Schedule, StoredJob } from "@holdfast/job-queue/internal";
-import { formatDuration } from "@holdfast/text";
 import {
   counted,
   isOverdue,
@@ -9,7 +8,8 @@ import {
   shortened,
   timingText,
   typesText,
-} from "@holdfast/volume-node";
+} from "@holdfast/monitoring";
+import { formatDuration } from "@holdfast/text";
 import { linkTo, type PagePlace, placeAfter, placeBefore } from "../../page-trail.ts";
 import { type QueueView, SHOWN_STATES, VALUE_LENGTH_MAX } from "../queue-view.ts";
 import { card, OPEN_NOTE, pageOf, time } from "./frame.ts";

@@ -1,6 +1,6 @@
 /* The queues of jobs. */
+import { ageText, counted, limitTexts, type Overview, type QueueStatus } from "@holdfast/monitoring";
 import { formatDuration } from "@holdfast/text";
-import { ageText, counted, limitTexts, type Overview, type QueueStatus } from "@holdfast/volume-node";
 import { type Markup, markup } from "./markup.ts";
 import { list } from "./pictures.ts";
 import { queueLink } from "./queue-page.ts";

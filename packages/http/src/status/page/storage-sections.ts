@@ -1,6 +1,6 @@
 /* Space, levels, copies and caches. */
+import { ageText, counted, type Overview, type SpaceOverview } from "@holdfast/monitoring";
 import { formatDuration, formatSize } from "@holdfast/text";
-import { ageText, counted, type Overview, type SpaceOverview } from "@holdfast/volume-node";
 import { type Markup, markup, shownName } from "./markup.ts";
 import { bar, barRow, list } from "./pictures.ts";
 

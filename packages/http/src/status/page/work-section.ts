@@ -1,5 +1,5 @@
 /* The migrations and the builds of indexes that are not finished. */
-import { isProblem, type Overview, workText } from "@holdfast/volume-node";
+import { isProblem, type Overview, workText } from "@holdfast/monitoring";
 import { type Markup, markup } from "./markup.ts";
 import { bar, list } from "./pictures.ts";
 

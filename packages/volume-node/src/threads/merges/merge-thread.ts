@@ -15,7 +15,7 @@ import {
   onAbort,
   Semaphore,
 } from "@holdfast/environment/internal";
-import { onThreadExit } from "../thread-deaths.ts";
+import { onThreadExit } from "@holdfast/monitoring";
 import {
   type DeviceRequest,
   type FromThread,

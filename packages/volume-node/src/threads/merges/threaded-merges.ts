@@ -12,8 +12,8 @@ import {
 import { defer, type Logger, Mutex } from "@holdfast/environment/internal";
 import { clearTimeout, monotonicMs, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { MergeRunner } from "@holdfast/member";
-import { memoryBudget } from "../../memory/budget.ts";
-import { failureFacts } from "../thread-deaths.ts";
+import { memoryBudget } from "@holdfast/memory-budget";
+import { failureFacts } from "@holdfast/monitoring";
 import { MergeThread, type StartWorker } from "./merge-thread.ts";
 import { startWorker } from "./start-worker.ts";
 

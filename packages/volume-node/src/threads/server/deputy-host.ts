@@ -1,7 +1,7 @@
 /* The single server thread that the deputies of all volumes share. It lives from the first deputy until the last one has ended. */
 import { MessageChannel, type MessagePort, type Worker } from "node:worker_threads";
+import { onThreadExit } from "@holdfast/monitoring";
 import { createLimiter, type Limiter } from "../../limiter.ts";
-import { onThreadExit } from "../thread-deaths.ts";
 import { startServerWorker } from "./start-server-worker.ts";
 
 /** One deputy's registration with the shared thread. */

@@ -9,9 +9,9 @@
 import { doubledPause, type Logger, sleep } from "@holdfast/environment/internal";
 import { clearTimeout, monotonicMs, setTimeout, type Timer } from "@holdfast/environment/real-time";
 import type { Member, OpenMemberOptions, Standing } from "@holdfast/member";
+import { failureFacts } from "@holdfast/monitoring";
 import { backgroundClock, nodeRandom } from "@holdfast/platform-node/internal";
 import { lackOfDescriptors } from "../../descriptor-room.ts";
-import { failureFacts } from "../thread-deaths.ts";
 import { Deputy } from "./deputy.ts";
 import { DeputyHost } from "./deputy-host.ts";
 import type { DeputySettings } from "./messages.ts";

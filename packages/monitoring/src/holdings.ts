@@ -2,8 +2,8 @@
 import { hasCode } from "@holdfast/environment/internal";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import type { Member } from "@holdfast/member";
+import { readCursorName } from "@holdfast/text";
 import { INVENTORY_ROWS_MAX } from "@holdfast/volume/internal";
-import { readCursorName } from "../replication-cursor-name.ts";
 import type { CacheOverview, Holdings } from "./overview.ts";
 
 /** Gets the counts from the server. No origin is contacted. */

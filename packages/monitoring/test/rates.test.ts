@@ -1,8 +1,8 @@
 import { CallMeter } from "@holdfast/item-store";
 import { ManualClock } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
-import { formatLatency, formatRate, formatShare } from "../../src/monitoring/figures.ts";
-import { RateHistory } from "../../src/monitoring/rates.ts";
+import { formatLatency, formatRate, formatShare } from "../src/figures.ts";
+import { RateHistory } from "../src/rates.ts";
 
 function measured(): {
   record: RateHistory;

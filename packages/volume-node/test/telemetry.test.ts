@@ -9,8 +9,8 @@ import {
 } from "@opentelemetry/sdk-metrics";
 import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from "@opentelemetry/sdk-trace";
 import { expect, onTestFinished, test } from "vitest";
-import { makeVolume } from "../../src/index.ts";
-import { openPatientVolume } from "../patient-volume.ts";
+import { makeVolume } from "../src/index.ts";
+import { openPatientVolume } from "./patient-volume.ts";
 
 test("a program with OpenTelemetry gets each call below its caller's span, and metrics, unless it declines", async () => {
   const spans = new InMemorySpanExporter();

@@ -8,7 +8,7 @@ import {
   withoutSecrets,
 } from "@holdfast/environment/internal";
 import { isShortOfRoom, type StatusReply, unconfirmedBlocks } from "@holdfast/volume/internal";
-import { doThreadsKeepDying } from "../threads/thread-deaths.ts";
+import { doThreadsKeepDying } from "./thread-deaths.ts";
 import { backupWarnings } from "./backup-health.ts";
 import { namesText } from "./figures.ts";
 import { fullnessWarnings } from "./fullness.ts";

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { Recount } from "../src/monitoring/recount.ts";
+import { Recount } from "../src/recount.ts";
 
 test("one slow count does not freeze the figures, and two in a row lengthen the pause", async () => {
   let count = 0;

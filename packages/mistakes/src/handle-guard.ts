@@ -16,10 +16,10 @@ import {
   type Turn,
   WEIGHTS,
 } from "@holdfast/item-store/internal";
+import { pendingCalls } from "@holdfast/memory-budget";
 import type { ObjectStore } from "@holdfast/object-store";
 import { nodeClock } from "@holdfast/platform-node";
 import { EncodingRecord, type HandleVolume, type ValueEncoding } from "@holdfast/values";
-import { pendingCalls } from "../memory/heap-limit.ts";
 import { arrivesTwice } from "./bypasses.ts";
 import { CallChecks, type CheckedHandle, type Surroundings } from "./call-checks.ts";
 import { HeldCalls } from "./held-calls.ts";

@@ -1,7 +1,7 @@
 import { NoSpaceError } from "@holdfast/volume/internal";
 import { expect, test } from "vitest";
 import { EncodingRecord, PRESENT_FORMAT, type RecordedDataset } from "@holdfast/values";
-import { ViewEncoding } from "../src/mistakes/view-encodings.ts";
+import { ViewEncoding } from "../src/view-encodings.ts";
 
 const FLAGS = { isReadOnly: false, isPlaceholder: false, isReceiving: false, isRestoring: false };
 
