@@ -48,7 +48,7 @@ test("an import from a neighbour or an entry is found, and so is a file outside 
   expect(found(tidy.importRows, APP, tree)).toEqual([
     "open/a.ts:1: imports http, which is not below open",
     "open/a.ts:2: imports index.ts, which is not below open",
-    "loose.ts: is in none of the folders cli, loader, open",
+    "loose.ts: is in none of the folders cli, errors, loader, open",
   ]);
 });
 
