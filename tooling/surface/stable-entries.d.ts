@@ -237,6 +237,8 @@ interface PlainError {
     readonly fields: readonly PlainFact[];
 }
 declare function toPlain(error: unknown): PlainError;
+declare function unlessError<T>(work: Promise<T>, ...expected: readonly Expected[]): Promise<T | undefined>;
+declare function unlessThrown<T>(call: () => T, ...expected: readonly Expected[]): T | undefined;
 declare const COPY_MARK = "holdfast:copy";
 interface CopyMark {
     readonly isUnfinished?: boolean | undefined;
@@ -257,6 +259,13 @@ declare const BOOTLESS_NAMESPACE = 1n;
 declare function isBootless({ bootId, namespace }: ProcessIdentity): boolean;
 declare function isTraceable(process: ProcessIdentity): boolean;
 declare const UNKNOWN_PROCESS: ProcessIdentity;
+declare class LogLimit {
+    constructor(ports: {
+        readonly clock: Clock;
+        readonly log: Logger;
+    }, perMinuteMax: number);
+    warn(facts: object, message: string): void;
+}
 declare const VOLUME_MODE = 432;
 declare function warnOfOpenKey(log: Pick<Logger, "warn">, path: string, file: {
     readonly mode: number;
@@ -424,6 +433,7 @@ interface PlainFact {
     readonly type: string;
     readonly text: string;
 }
+type Expected = string | (abstract new (...args: never) => Error);
 interface BlockDevice {
     readonly url: string;
     readonly sizeBytes: bigint;
@@ -442,6 +452,13 @@ interface BlockDevice {
     close(): Promise<void>;
 }
 type DeviceCalls = Pick<BlockDevice, "read" | "write" | "flush" | "checkName" | "close">;
+interface Clock {
+    now(): number;
+    elapsed?(): number;
+    wallMs(): number;
+    at(deadlineMs: number, action: () => void): Cancel;
+    yield(): Promise<void>;
+}
 interface Logger {
     debug(facts: object, message: string): void;
     info(facts: object, message: string): void;
@@ -520,6 +537,7 @@ export { LOCK_LEASE_MIN_MS as "@holdfast/lock-protocol/stable LOCK_LEASE_MIN_MS"
 export { LOCK_REFUSALS as "@holdfast/lock-protocol/stable LOCK_REFUSALS" };
 export { LONE_FRAME_BYTES as "@holdfast/wire-format/stable LONE_FRAME_BYTES" };
 export { LeaseLength as "@holdfast/lock-protocol/stable LeaseLength" };
+export { LogLimit as "@holdfast/environment/stable LogLimit" };
 export { MIB as "@holdfast/environment/stable MIB" };
 export { NAMED_LOCK_COMMANDS as "@holdfast/lock-protocol/stable NAMED_LOCK_COMMANDS" };
 export { NAMED_LOCK_LIMITS as "@holdfast/lock-protocol/stable NAMED_LOCK_LIMITS" };
@@ -652,6 +670,8 @@ export { u53 as "@holdfast/wire-format/stable u53" };
 export { u8 as "@holdfast/wire-format/stable u8" };
 export { uint64 as "@holdfast/wire-format/stable uint64" };
 export { unlessAborted as "@holdfast/environment/stable unlessAborted" };
+export { unlessError as "@holdfast/environment/stable unlessError" };
+export { unlessThrown as "@holdfast/environment/stable unlessThrown" };
 export { unlink as "@holdfast/host/stable unlink" };
 export { valueAt as "@holdfast/segment/stable valueAt" };
 export { vector as "@holdfast/wire-format/stable vector" };

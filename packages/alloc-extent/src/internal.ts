@@ -1,12 +1,5 @@
 /* For the packages of this repository: the documented names and all others. Any release may change the others. */
-export {
-  ExtentError,
-  type ExtentErrorCode,
-  type ExtentFacts,
-  FreeSpaceCorruptError,
-  type FreeSpaceCorruptFacts,
-  GrantExhaustedError,
-} from "./errors.ts";
+export { ExtentError } from "./errors.ts";
 export { coveringExtents } from "./covering-extents.ts";
 export * from "./extent.ts";
 export { ExtentSet } from "./extent-set.ts";

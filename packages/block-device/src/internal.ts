@@ -10,8 +10,6 @@ export { checkMount, warnOfMount } from "./mount-warnings.ts";
 export { mountOf } from "./mounts.ts";
 export { InFlight, type PartialReply, type ReplyTarget } from "./nbd/in-flight.ts";
 export * from "./nbd/negotiation.ts";
-export type { NbdDevice } from "./nbd/nbd-device.ts";
-export type { NbdLimits } from "./nbd/nbd-limits.ts";
 export { isNbdUrl, type NbdAddress, parseNbdUrl } from "./nbd/nbd-url.ts";
 export { type NbdOptions, openNbdDevice } from "./nbd/open-nbd-device.ts";
 export { type Answered, ReplyParser } from "./nbd/reply-parser.ts";

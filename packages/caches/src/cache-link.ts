@@ -1,8 +1,7 @@
 /* The requests of one member about one cache. */
 import type { Logger } from "@holdfast/environment";
-import type { StoreState } from "@holdfast/object-store";
+import { refusalError, type StoreState } from "@holdfast/object-store/internal";
 import { OperationRefusedError } from "@holdfast/volume";
-import { refusalError } from "@holdfast/object-store/internal";
 import type { ServerRequests } from "./ports.ts";
 
 /** With this many notices in flight, optional ones are dropped, so that requests for locks and leases still fit into the session. */

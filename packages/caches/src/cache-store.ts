@@ -1,5 +1,5 @@
 /* A store with an origin (docs/copies/caches.md). Arguments have been checked before they arrive here. */
-import { cancellable, hasCode, invariant, OriginError } from "@holdfast/environment/internal";
+import { cancellable, hasCode, invariant, OriginError, unlessError } from "@holdfast/environment/internal";
 import {
   type CacheStatus,
   type DeleteOptions,
@@ -235,11 +235,10 @@ export class CacheStore implements ObjectStore {
    * its member dies.
    */
   async #unname({ name, version }: ObjectInfo, { signal }: WaitOptions): Promise<void> {
-    try {
-      await this.#cache.plain.delete(name, { ifVersion: version, signal });
-    } catch (error) {
-      if (!hasCode(error, "ERR_HOLDFAST_OBJECT_VERSION")) throw error;
-    }
+    await unlessError(
+      this.#cache.plain.delete(name, { ifVersion: version, signal }),
+      "ERR_HOLDFAST_OBJECT_VERSION",
+    );
   }
 
   /** Fetches and records the origin's current version of a name. Resolves with the origin's error if it has no such object. */

@@ -1,7 +1,6 @@
 /* The caches of one member, and the origins that it has opened for them. */
 import type { Origin } from "@holdfast/environment";
-import type { ObjectStore, ObjectStoreOptions } from "@holdfast/object-store";
-import type { PlainStore } from "@holdfast/object-store/internal";
+import type { ObjectStore, ObjectStoreOptions, PlainStore } from "@holdfast/object-store/internal";
 import type { CacheOptions } from "./cache-settings.ts";
 import { CacheStore } from "./cache-store.ts";
 import { DEFAULT_FILL_LIMITS, type FillLimits } from "./fill-limits.ts";

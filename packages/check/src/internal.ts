@@ -3,5 +3,4 @@ export { ObjectAudit } from "./audit/object-audit.ts";
 export * from "./audit/tree-items.ts";
 export * from "./audit/volume-audit.ts";
 export * from "./check-device.ts";
-export * from "./node-shelf.ts";
 export type * from "./report.ts";

@@ -9,25 +9,16 @@ export { LEVELS_MAX, type ManifestChange, ManifestView, blocksOf, rangeOf } from
 export * from "./manifest-entries.ts";
 export { Manifest, type ManifestTree } from "./manifest.ts";
 export { RUN_END_BLOCKS, runEndBlocksOf } from "./output-room.ts";
-export { WORK_MS } from "./pace.ts";
 export * from "./plan.ts";
 export { type RewriteWishes, Rewrites, occupiedBlocks } from "./rewrite.ts";
 export { runCompaction } from "./run.ts";
 export type { CompactionPorts } from "./ports.ts";
 export { Acceptance, decodeRunEntries, isRunEntry, type SortedRunRecord } from "./sorted-runs/run-entries.ts";
-export type { SortedRunChange } from "./sorted-runs/run-table.ts";
 export { type Sinking, planSinking } from "./sorted-runs/sinking.ts";
 export { WaitingMemtableFlushes } from "./sorted-runs/waiting-memtable-flushes.ts";
 export * from "./versions/aside.ts";
-export type { Group, Groups } from "./versions/groups.ts";
 export type { DatasetBases, VolumeBases } from "./versions/bases.ts";
-export {
-  type CompactionJobPast,
-  PILES_MAX,
-  type PlannedPast,
-  SPARE_IDS,
-  planPast,
-} from "./versions/compaction-job-past.ts";
+export { PILES_MAX, type PlannedPast, SPARE_IDS, planPast } from "./versions/compaction-job-past.ts";
 export { GROUP_OVERLAP_MAX, Upkeep, type UpkeepState } from "./versions/upkeep.ts";
 export { type Assessment, assessSegment, LOST_KEYS_MAX, type Readers, segmentsOf } from "./damage/assess.ts";
 export { planRepair, type RepairNeed, repairNeedOf } from "./damage/plan-repair.ts";

@@ -1,6 +1,3 @@
 /* For the packages of this repository: the documented names and all others. Any release may change the others. */
 export { btrfsEndpoint, type BtrfsEndpointOptions } from "./btrfs/btrfs-endpoint.ts";
-export { type StartCommand, type StartedCommand } from "./commands/start-command.ts";
-export * from "./endpoint-error.ts";
 export { zfsEndpoint } from "./zfs/zfs-endpoint.ts";
-export { type ZfsEndpointOptions } from "./zfs/zfs-options.ts";

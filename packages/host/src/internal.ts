@@ -6,13 +6,7 @@ export { parseMountTable } from "./macos.ts";
 export { despiteHolds, link, open, rename, rm, truncate, unlink } from "./patient-files.ts";
 export { isThere, mountAt, ownHostName } from "./posix.ts";
 export { hasKillPending, isShown } from "./linux/process-end.ts";
-export {
-  namespaceOf,
-  parseProcessStat,
-  type ProcessStat,
-  statFields,
-  threadOf,
-} from "./linux/process-identity.ts";
+export { namespaceOf, parseProcessStat } from "./linux/process-identity.ts";
 export { absentMount } from "./linux/absent-mount.ts";
 export { parseMountInfo } from "./linux/mount-info.ts";
 export { syncFile, syncFileData } from "./flush.ts";

@@ -1,11 +1,7 @@
-import { hasCode } from "@holdfast/environment/stable";
+import { unlessThrown } from "@holdfast/environment/stable";
 
 /** Signals the process group that this child leads. */
 export function killGroup(pid: number, signal: "SIGKILL" | "SIGTERM" = "SIGKILL"): void {
-  try {
-    process.kill(-pid, signal);
-  } catch (error) {
-    // The group has just ended, or belongs to another user. The caller no longer waits for it in either case.
-    if (!hasCode(error, "ESRCH", "EPERM")) throw error;
-  }
+  // The group has just ended, or belongs to another user. The caller no longer waits for it in either case.
+  unlessThrown(() => process.kill(-pid, signal), "ESRCH", "EPERM");
 }

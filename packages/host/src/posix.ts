@@ -4,7 +4,7 @@ import { constants } from "node:fs";
 import { open } from "node:fs/promises";
 import { hostname } from "node:os";
 import type { ProcessIdentity } from "@holdfast/environment";
-import { BOOTLESS_NAMESPACE, hasCode, UNKNOWN_PROCESS } from "@holdfast/environment/stable";
+import { BOOTLESS_NAMESPACE, hasCode, UNKNOWN_PROCESS, unlessError } from "@holdfast/environment/stable";
 import { syncFile } from "./flush.ts";
 import type { Host, Mount } from "./host.ts";
 
@@ -64,9 +64,7 @@ export function isThere(pid: number): boolean {
 
 /** EINVAL means that the file system has no flush for folders, as on some network shares. It does not report a lost write. */
 async function syncFolder(path: string | Buffer): Promise<void> {
-  await syncOpened(path, "r").catch((error: unknown) => {
-    if (!hasCode(error, "EINVAL")) throw error;
-  });
+  await unlessError(syncOpened(path, "r"), "EINVAL");
 }
 
 /** Opens a file or a folder, and flushes it. */

@@ -9,7 +9,7 @@
  */
 import { constants } from "node:fs";
 import { win32 } from "node:path";
-import { hasCode } from "@holdfast/environment/stable";
+import { unlessError } from "@holdfast/environment/stable";
 import type { Host, Mount } from "./host.ts";
 import { bootlessIdentity, posix, syncOpened } from "./posix.ts";
 
@@ -55,7 +55,5 @@ function driveOf(path: string): Mount {
 
 /** A flush needs the right to write. Where a folder refuses it, NTFS still logs names in their order, and each flush of a file writes that log. */
 async function syncFolder(path: string | Buffer): Promise<void> {
-  await syncOpened(path, "r+").catch((error: unknown) => {
-    if (!hasCode(error, "EPERM", "EACCES", "EISDIR", "EINVAL", "EBUSY")) throw error;
-  });
+  await unlessError(syncOpened(path, "r+"), "EPERM", "EACCES", "EISDIR", "EINVAL", "EBUSY");
 }

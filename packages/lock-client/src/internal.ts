@@ -1,14 +1,12 @@
 /* For the packages of this repository: the documented names and all others. Any release may change the others. */
 export * from "./events.ts";
 export * from "./lock-client.ts";
-export type { LockState } from "./lock-state.ts";
 export type { Lock } from "./driver/held-lock.ts";
 export { NamedLockClient } from "./driver/named-lock-client.ts";
 export type {
   LeaderOptions,
   ListLocksOptions,
   LockOptions,
-  NamedLockClientOptions,
   TryLockOptions,
 } from "./driver/named-lock-options.ts";
 export { checkLockLease, checkLockName, LIST_LOCKS_OPTIONS } from "./driver/named-lock-options.ts";

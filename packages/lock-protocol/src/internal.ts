@@ -6,7 +6,6 @@ export * from "./lock-mode.ts";
 export * from "./lock-range.ts";
 export * from "./named-errors.ts";
 export * from "./named-messages.ts";
-export * from "./range-index.ts";
 export * from "./relay-messages.ts";
 export type { TokenRange } from "./token-range.ts";
 export * from "./write-seq.ts";

@@ -4,9 +4,9 @@
  */
 import type { LockEntry } from "./lock-entry.ts";
 
-/** The places that a lock has in a row of neighbours. Both ends are included. */
+/** The position of a lock among the numbered locks of one group. A span covers those from `first` to `last`, inclusive. */
 export interface LockPlace {
-  /** Names the row. */
+  /** Names the group. Locks of different groups never overlap. */
   readonly row: string;
   readonly first: number;
   readonly last: number;

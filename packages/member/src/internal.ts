@@ -1,5 +1,4 @@
 /* For the packages of this repository: all names that this package declares. Any release may change the undocumented ones. */
-export type { MergeRunner } from "./manifest/compaction-worker.ts";
 export { type SpaceOptions, spaceOptionsOf } from "./space/space-reader.ts";
 export * from "./backup/backup-types.ts";
 export { readBackup } from "./backup/backup-reader.ts";
@@ -7,10 +6,8 @@ export { VolumeCopy } from "./restoring/volume-copy.ts";
 export { formatFilled } from "./restoring/format-filled.ts";
 export type { Continuation } from "./restoring/continuation.ts";
 export { type RestoreEnd, restoreBackup } from "./restoring/restore-backup.ts";
-export type { NamedLocks } from "./locks/named-locks.ts";
 export * from "./fencing/confirm-ends.ts";
 export * from "./fencing/unconfirmed-ends.ts";
-export { DeviceRolledBackError } from "@holdfast/quorum";
 export { CloseTimeoutError } from "./leaving/leaving.ts";
 export * from "./wiring/member.ts";
 export * from "./wiring/member-options.ts";
@@ -24,8 +21,6 @@ export type { MemberCalls } from "./at-rest/member-calls.ts";
 export * from "./at-rest/read-only-member.ts";
 export * from "./at-rest/volume-at-rest.ts";
 export { checkedStore } from "./objects/checked-store.ts";
-export { ReceiveError, type ReceiveErrorCode } from "./receiving/errors.ts";
-export type { Receiving } from "./receiving/receiving.ts";
 export { EndedMembers } from "./leaving/ended-members.ts";
 export { Receipts } from "./receipts/receipts.ts";
 export { UploadTrail } from "./receipts/upload-trail.ts";

@@ -17,7 +17,6 @@ export * from "./limits.ts";
 export * from "./liveness.ts";
 export * from "./server-connection.ts";
 export * from "./server-machine.ts";
-export type { Done } from "./pending-requests.ts";
 export * from "./session-events.ts";
 export { Session } from "./session.ts";
 export * from "./timing.ts";

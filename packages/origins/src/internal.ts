@@ -5,14 +5,7 @@ export { Failures } from "./failures.ts";
 export { hubName, withWholeRevision } from "./hub.ts";
 export { lazyOrigin } from "./lazy-origin.ts";
 export { staysInside } from "./names.ts";
-export {
-  directoryOrigin,
-  type DirectoryOriginOptions,
-  HTTP_ORIGIN_OPTIONS,
-  httpOrigin,
-  s3Origin,
-  s3SettingsOf,
-} from "./origins.ts";
+export { directoryOrigin, HTTP_ORIGIN_OPTIONS, httpOrigin, s3Origin, s3SettingsOf } from "./origins.ts";
 export type { HttpOriginOptions, S3OriginOptions } from "./origin-options.ts";
 export { pause } from "./pause.ts";
 export { ask, type Sending } from "./s3/ask.ts";

@@ -1,24 +1,19 @@
 /* For the packages of this repository: the documented names and all others. Any release may change the others. */
 export { formatHostAddress, isLoopback, parseAddress } from "./address.ts";
 export { backgroundClock, nodeClock } from "./clock.ts";
-export { nodeCryptography } from "./cryptography.ts";
 export { executableFenceAgent } from "./fence-agent.ts";
 export { isListening } from "./listening.ts";
 export { readMachineId } from "./machine-id.ts";
 export { nodeProcesses } from "./node-processes.ts";
 export { parseProcessStat, type ProcessStat } from "@holdfast/host/stable";
 export { NodeMemberSockets, wakeMembers } from "./member-sockets.ts";
-export type { VolumeFile } from "./member-sockets.ts";
 export { openFilesOf } from "./open-files.ts";
 export { nodePorts } from "./node-ports.ts";
 export { processWarnings } from "./process-warnings.ts";
-export type { NodePorts } from "./node-ports.ts";
 export { pipeStream } from "./pipe-stream.ts";
-export type { PipeEnds } from "./pipe-stream.ts";
 export { messagePortStream } from "./port-stream.ts";
 export { nodeRandom } from "./random.ts";
 export { Switchboard } from "./switchboard.ts";
-export type { Connect } from "./switchboard.ts";
 export { createNodeTransport, nodeTransport } from "./transport.ts";
 export type { NodeListener, NodeTransport, NodeTransportOptions, NodeTransportStats } from "./transport.ts";
 export { GUARD_WORD_PREFIX, guardWordOf } from "./process-guards.ts";

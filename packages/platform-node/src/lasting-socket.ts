@@ -11,7 +11,7 @@
 import { chmodSync, existsSync } from "node:fs";
 import { lstat, rename, unlink } from "node:fs/promises";
 import type { ByteStream, Cancel, Logger, MemberSocket } from "@holdfast/environment";
-import { codeOf } from "@holdfast/environment/stable";
+import { codeOf, unlessError } from "@holdfast/environment/stable";
 import { repeatTogether } from "./shared-timers.ts";
 import type { NodeListener, NodeTransport } from "./transport.ts";
 
@@ -122,11 +122,5 @@ export async function isRemoved(path: string, log: Logger, remove: typeof unlink
 
 /** True if nothing has this name. */
 export async function isMissing(path: string): Promise<boolean> {
-  try {
-    await lstat(path);
-    return false;
-  } catch (error) {
-    if (codeOf(error) === "ENOENT") return true;
-    throw error;
-  }
+  return (await unlessError(lstat(path), "ENOENT")) === undefined;
 }

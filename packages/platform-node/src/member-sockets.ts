@@ -30,7 +30,7 @@ import type {
   ProcessIdentity,
   SharedFiles,
 } from "@holdfast/environment";
-import { codeOf, hasCode, hexId, isBootless, isTraceable } from "@holdfast/environment/stable";
+import { codeOf, hexId, isBootless, isTraceable, unlessError } from "@holdfast/environment/stable";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import { currentHost } from "@holdfast/host";
 import { isThere, namespaceOf } from "@holdfast/host/stable";
@@ -232,10 +232,7 @@ export class NodeMemberSockets implements MemberSockets {
   }
 
   async #listed(): Promise<ReadonlySet<bigint>> {
-    const names = await readdir(this.#folder).catch((error: unknown) => {
-      if (!hasCode(error, "EACCES", "EPERM")) throw error;
-      return [];
-    });
+    const names = (await unlessError(readdir(this.#folder), "EACCES", "EPERM")) ?? [];
     return new Set(names.flatMap((name) => this.#ridOf(name) ?? []));
   }
 

@@ -5,7 +5,7 @@
  */
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import type { ProcessActivity, ProcessIdentity } from "@holdfast/environment";
-import { codeOf } from "@holdfast/environment/stable";
+import { codeOf, unlessThrown } from "@holdfast/environment/stable";
 import { parseProcessStat, statFields, threadOf } from "@holdfast/host/stable";
 
 /** /proc counts processor time in hundredths of a second. */
@@ -55,10 +55,8 @@ function hasOtherNetwork(folder: string): boolean {
 }
 
 function isThreadRunnable(folder: string): boolean {
-  try {
-    return statFields(readFileSync(`${folder}/stat`, "latin1"))[0] === "R";
-  } catch (error) {
-    if (codeOf(error) === "ENOENT" || codeOf(error) === "ESRCH") return false;
-    throw error;
-  }
+  return (
+    unlessThrown(() => statFields(readFileSync(`${folder}/stat`, "latin1"))[0] === "R", "ENOENT", "ESRCH") ??
+    false
+  );
 }

@@ -15,7 +15,7 @@ import {
   unlinkSync,
 } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
-import { hasCode } from "@holdfast/environment/stable";
+import { unlessThrown } from "@holdfast/environment/stable";
 import { currentHost } from "@holdfast/host";
 
 /** What stands before the name at most: Linux gives a process no more than 2^30 descriptors. A link's path is no longer. */
@@ -73,9 +73,5 @@ function throughLink(path: string): SocketPath {
 
 /** The system clears old files out of /tmp. */
 function removeIfThere(remove: () => void): void {
-  try {
-    remove();
-  } catch (error) {
-    if (!hasCode(error, "ENOENT")) throw error;
-  }
+  unlessThrown(() => remove(), "ENOENT");
 }

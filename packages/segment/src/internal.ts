@@ -15,6 +15,5 @@ export { RowBuffer } from "./row-buffer.ts";
 export { type Gap, type LostKeys, Salvage } from "./salvage.ts";
 export { borrowBuffer, onBorrowing, returnBuffer } from "./spare-buffers.ts";
 export type { PassBlock } from "./segment-cursor.ts";
-export type { KeptDeletions, SegmentCuts } from "./summary-extension.ts";
 export { SegmentWriter, type SegmentWriterOptions } from "./writer.ts";
 export { isUnreadable, readAroundBadBlocks } from "./unreadable-blocks.ts";

@@ -119,10 +119,9 @@ export class SegmentReader {
   /**
    * The item with this key; undefined when the segment has none.
    *
-   * @param _keepsGroup - Has no effect: a get reads one block.
    * @throws {@link StaleSegmentError} `ERR_HOLDFAST_SEGMENT_STALE` when the extent no longer holds this segment.
    */
-  async get(key: Key, _keepsGroup?: boolean): Promise<SegmentItem | undefined> {
+  async get(key: Key): Promise<SegmentItem | undefined> {
     checkKey("key", key);
     const item = this.tryRead(PROBE.set(key));
     if (item === "absent") return undefined;

@@ -4,7 +4,7 @@
  * Keys in damaged blocks are only candidates. A key counts as known when the digest of the footer confirms it; no value ever does.
  */
 import { BLOCK_BYTES, type BlockDevice, utf8 } from "@holdfast/environment";
-import { deviceWith } from "@holdfast/environment/stable";
+import { deviceWith, unlessError } from "@holdfast/environment/stable";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import { compareBytes, hash128, nextKey, previousKey } from "@holdfast/wire-format/stable";
 import { BLOCK_ROWS_MAX } from "./block-ends.ts";
@@ -182,12 +182,7 @@ export class Salvage {
   }
 
   async #blockOf(number: number): Promise<DataBlock | undefined> {
-    try {
-      return (await this.reader?.readBlocks(number, number))?.[0];
-    } catch (error) {
-      if (error instanceof StaleSegmentError) return undefined;
-      throw error;
-    }
+    return this.reader && (await unlessError(this.reader.readBlocks(number, number), StaleSegmentError))?.[0];
   }
 
   #subtract(block: DataBlock): void {

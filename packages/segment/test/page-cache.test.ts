@@ -90,10 +90,10 @@ test("a bad sector beside it does not fail the get of a sound block", async () =
   expect(await getAll(reader, items)).toEqual(linesOf(items));
 });
 
-test.each([true, false])("a get caches only its own block, also with the argument %s", async (keepsGroup) => {
+test("a get caches only its own block", async () => {
   const { reader } = await coldSegment(() => false);
 
-  for (let number = 0; number < 4000; number += 250) await reader.get(numberedKey(number), keepsGroup);
+  for (let number = 0; number < 4000; number += 250) await reader.get(numberedKey(number));
 
   const blocks = Array.from({ length: reader.blockCount }, (_, number) => reader.cachedBlock(number));
   expect(blocks.filter((block) => block !== undefined)).toHaveLength(16);

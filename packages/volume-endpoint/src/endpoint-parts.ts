@@ -1,7 +1,6 @@
 /* The dependencies and helpers that the parts of a volume's endpoint share. */
-import { type Clock, HoldfastError } from "@holdfast/environment";
-import type { StoreSettings } from "@holdfast/object-store";
-import type { PlainStore } from "@holdfast/object-store/internal";
+import type { Clock } from "@holdfast/environment";
+import type { PlainStore, StoreSettings } from "@holdfast/object-store/internal";
 import type { EndpointMember } from "./endpoint-member.ts";
 
 /** The member behind an endpoint. */
@@ -19,16 +18,6 @@ export interface EndpointParts {
   readonly backedUp?: (signal: AbortSignal | undefined) => Promise<void>;
   /** The stores that the endpoint may use; undefined means all. */
   readonly givenStores?: ReadonlySet<string> | undefined;
-}
-
-/** Resolves with undefined if the call fails with one of these codes. */
-export async function tolerating<T>(codes: readonly string[], call: Promise<T>): Promise<T | undefined> {
-  try {
-    return await call;
-  } catch (error) {
-    if (error instanceof HoldfastError && codes.includes(error.code)) return undefined;
-    throw error;
-  }
 }
 
 /** The codes that say that a dataset, a snapshot or a bookmark does not exist. */

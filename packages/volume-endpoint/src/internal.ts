@@ -2,7 +2,7 @@
 export { VolumeEndpointError, foreignStream } from "./endpoint-error.ts";
 export type { EndpointMember } from "./endpoint-member.ts";
 export * from "./endpoint-options.ts";
-export { type EndpointParts, GONE, tolerating } from "./endpoint-parts.ts";
+export { type EndpointParts, GONE } from "./endpoint-parts.ts";
 export {
   ITEM_HEADER_BYTES,
   type ItemSource,

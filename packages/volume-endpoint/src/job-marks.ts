@@ -3,10 +3,10 @@
  * target has. The new bookmark is created before the holds are released and, if there is room for both, before the old bookmark is
  * destroyed. So a base for the next transfer always exists.
  */
-import { type DatasetVersion, hasCode, type TransferStep } from "@holdfast/environment/internal";
+import { type DatasetVersion, hasCode, type TransferStep, unlessError } from "@holdfast/environment/internal";
 import { BOOKMARKS_MAX, type Dataset } from "@holdfast/item-store/internal";
 import { JOB_MARK_PREFIX } from "@holdfast/volume/internal";
-import { GONE, tolerating } from "./endpoint-parts.ts";
+import { GONE } from "./endpoint-parts.ts";
 
 /** A job, and the signal of its call. */
 export interface ReplicationJobCall {
@@ -43,7 +43,7 @@ export async function moveBookmark(
   const own = all.filter(({ name }) => name.startsWith(prefix));
   const destroyOld = async (): Promise<void> => {
     for (const { name, guid } of own)
-      if (guid !== to.guid) await tolerating(GONE, dataset.destroyBookmark(name, { guid, signal }));
+      if (guid !== to.guid) await unlessError(dataset.destroyBookmark(name, { guid, signal }), ...GONE);
   };
   // At the limit of bookmarks, destroy the old one first. The held snapshot serves as the base meanwhile.
   const needsRoom = all.length >= BOOKMARKS_MAX && to.kind === "snapshot";
@@ -60,7 +60,7 @@ export async function moveBookmark(
 export async function destroyBookmarks(dataset: Dataset, { job, signal }: ReplicationJobCall): Promise<void> {
   for (const { name, guid } of await dataset.bookmarks({ signal }))
     if (name.startsWith(`${tagOf(job)}:`))
-      await tolerating(GONE, dataset.destroyBookmark(name, { guid, signal }));
+      await unlessError(dataset.destroyBookmark(name, { guid, signal }), ...GONE);
 }
 
 /** Releases all holds of the job. */

@@ -9,6 +9,7 @@ import {
   hexId,
   type ObjectVersion,
   type TransferStep,
+  unlessError,
 } from "@holdfast/environment/internal";
 import {
   OBJECT_LABEL_BYTES_MAX,
@@ -18,7 +19,7 @@ import {
 } from "@holdfast/object-store/internal";
 import { binary, message, type MessageCodec, optional, string, uint53 } from "@holdfast/wire-format/internal";
 import { foreignStream } from "./endpoint-error.ts";
-import { type EndpointParts, tolerating } from "./endpoint-parts.ts";
+import type { EndpointParts } from "./endpoint-parts.ts";
 import { checkGiven } from "./given-stores.ts";
 import { isCache } from "./object-lists.ts";
 import { type FrameReader, FrameType, FrameWriter, streamPreamble } from "./stream-frames.ts";
@@ -82,7 +83,7 @@ export async function* sendObjects(
     const store = stores.get(wanted.store);
     if (store === undefined || isCache(store)) continue;
     const version = isOfStores === true ? undefined : wanted.version;
-    const object = await tolerating(OTHER_OBJECT, store.open(wanted.name, { version, signal }));
+    const object = await unlessError(store.open(wanted.name, { version, signal }), ...OTHER_OBJECT);
     if (object === undefined) continue;
     await using _ = object;
     // The receiver's snapshot may refer to the version that the receiver has. So a version newer than the snapshot is sent with a later

@@ -2,11 +2,11 @@
  * Maintenance calls on the target of a replication. A client may be confined to `root`, so each call checks by itself that it changes
  * only replicas below it.
  */
-import type { ObjectVersion, VolumeUpkeepCalls } from "@holdfast/environment";
+import { type ObjectVersion, unlessError, type VolumeUpkeepCalls } from "@holdfast/environment/internal";
 import type { DatasetInfo } from "@holdfast/item-store";
 import type { ReceivedMark } from "@holdfast/object-store";
 import { VolumeEndpointError } from "./endpoint-error.ts";
-import { type EndpointParts, tolerating } from "./endpoint-parts.ts";
+import type { EndpointParts } from "./endpoint-parts.ts";
 import { objectsReceivedFor } from "./object-lists.ts";
 import { OTHER_OBJECT } from "./object-stream.ts";
 
@@ -71,7 +71,7 @@ async function changeMarks(
     const attributes = { ...head.attributes, received: change(head.attributes.received) };
     await stores.get(store)?.rename({ formerName: name, name }, { attributes, ifVersion: version, signal });
   };
-  await Promise.all(objects.map((object) => tolerating(OTHER_OBJECT, changeOne(object))));
+  await Promise.all(objects.map((object) => unlessError(changeOne(object), ...OTHER_OBJECT)));
 }
 
 function replicaId({ id, name, isReceiving, isPlaceholder }: DatasetInfo): bigint {

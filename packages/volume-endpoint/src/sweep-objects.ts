@@ -6,11 +6,10 @@
  * until its snapshot is accepted, and a sweep holds it exclusively. The objects of an interrupted transfer stay while it has a partial
  * receive.
  */
-import { HoldfastError, type ObjectVersion } from "@holdfast/environment";
+import { HoldfastError, type ObjectVersion, unlessError } from "@holdfast/environment/internal";
 import type { ChangedEntry, Dataset } from "@holdfast/item-store";
-import { parseObjectReference, type ReceivedMark } from "@holdfast/object-store";
-import type { PlainStore } from "@holdfast/object-store/internal";
-import { type EndpointParts, GONE, tolerating } from "./endpoint-parts.ts";
+import { parseObjectReference, type PlainStore, type ReceivedMark } from "@holdfast/object-store/internal";
+import { type EndpointParts, GONE } from "./endpoint-parts.ts";
 import { givenStores } from "./given-stores.ts";
 import { isCache, objectKey } from "./object-lists.ts";
 import { OTHER_OBJECT } from "./object-stream.ts";
@@ -62,7 +61,7 @@ export async function sweepObjects(
     for await (const candidates of candidatesIn(stores.values(), isCandidate, signal)) {
       // Another job may prune meanwhile, or scans may keep expiring. An incomplete scan proves nothing, so the objects stay until the
       // next sweep.
-      const unnamed = await tolerating([...GONE, ...EXPIRED], withoutNamed(member, candidates, signal));
+      const unnamed = await unlessError(withoutNamed(member, candidates, signal), ...GONE, ...EXPIRED);
       if (unnamed === undefined) return;
       // After a promotion the objects belong to the dataset's users.
       const current = await replicaIds(parts, root, signal);
@@ -70,7 +69,9 @@ export async function sweepObjects(
       for (let at = 0; at < unnamed.length; at += DELETED_AT_ONCE) {
         if (!lock.isHeld) throw lock.signal.reason;
         await Promise.all(
-          unnamed.slice(at, at + DELETED_AT_ONCE).map((object) => tolerating(OTHER_OBJECT, remove(object))),
+          unnamed
+            .slice(at, at + DELETED_AT_ONCE)
+            .map((object) => unlessError(remove(object), ...OTHER_OBJECT)),
         );
       }
     }

@@ -24,6 +24,7 @@ import {
   suggestedCommand,
   type TransferStep,
   type TransferStream,
+  unlessError,
   type VolumeCalls,
 } from "@holdfast/environment/internal";
 import {
@@ -37,7 +38,7 @@ import { NoSpaceError } from "@holdfast/volume";
 import { partialsOf, stateOf } from "./dataset-states.ts";
 import { collectionInMain, VolumeEndpointError } from "./endpoint-error.ts";
 import { type EndpointOptions, VOLUME_TRAITS, type VolumeEndpoint } from "./endpoint-options.ts";
-import { type EndpointParts, GONE, tolerating } from "./endpoint-parts.ts";
+import { type EndpointParts, GONE } from "./endpoint-parts.ts";
 import { checkGiven, checkStoreNames } from "./given-stores.ts";
 import { changesOf, ITEM_HEADER_BYTES, receiveItems, sendItems } from "./item-stream.ts";
 import { destroyBookmarks, holdStep, moveBookmark, releaseHolds } from "./job-marks.ts";
@@ -145,7 +146,8 @@ class Endpoint implements VolumeEndpoint {
   async *datasets(signal?: AbortSignal): AsyncGenerator<DatasetState> {
     const partials = await partialsOf(this.#member, signal);
     const infos =
-      (await tolerating(GONE, this.#member.datasetInfos({ under: this.#root || undefined, signal }))) ?? [];
+      (await unlessError(this.#member.datasetInfos({ under: this.#root || undefined, signal }), ...GONE)) ??
+      [];
     for (let at = 0; at < infos.length; at += LISTED_AT_ONCE) {
       const states = await Promise.all(
         infos
@@ -174,11 +176,11 @@ class Endpoint implements VolumeEndpoint {
     versions: readonly DatasetVersion[],
     signal?: AbortSignal,
   ): Promise<void> {
-    const dataset = await tolerating(GONE, this.#open(path, signal));
+    const dataset = await unlessError(this.#open(path, signal), ...GONE);
     if (dataset === undefined) return;
     let held: Error | undefined;
     for (const { name, guid } of versions)
-      await tolerating(GONE, dataset.destroySnapshot(name, { guid, signal })).catch((error: unknown) => {
+      await unlessError(dataset.destroySnapshot(name, { guid, signal }), ...GONE).catch((error: unknown) => {
         if (!(error instanceof HoldfastError) || error.code !== "ERR_HOLDFAST_SNAPSHOT_HELD") throw error;
         held ??= error;
       });
@@ -220,15 +222,15 @@ class Endpoint implements VolumeEndpoint {
     job: string,
     signal?: AbortSignal,
   ): Promise<void> {
-    const dataset = await tolerating(GONE, this.#open(path, signal));
+    const dataset = await unlessError(this.#open(path, signal), ...GONE);
     if (dataset === undefined) return;
     if (to !== undefined)
-      await tolerating(["ERR_HOLDFAST_DATASET_DESTROYED"], moveBookmark(dataset, to, { job, signal }));
-    await tolerating(GONE, releaseHolds(dataset, { job, signal }));
+      await unlessError(moveBookmark(dataset, to, { job, signal }), "ERR_HOLDFAST_DATASET_DESTROYED");
+    await unlessError(releaseHolds(dataset, { job, signal }), ...GONE);
   }
 
   async forget(path: string, job: string, signal?: AbortSignal): Promise<void> {
-    const dataset = await tolerating(GONE, this.#open(path, signal));
+    const dataset = await unlessError(this.#open(path, signal), ...GONE);
     if (dataset === undefined) return;
     await releaseHolds(dataset, { job, signal });
     await destroyBookmarks(dataset, { job, signal });
@@ -401,11 +403,12 @@ class Endpoint implements VolumeEndpoint {
 
   /** Makes a missing dataset and its missing ancestors, as placeholders. */
   async #makePlace(name: string, signal?: AbortSignal): Promise<void> {
-    if (name === "" || (await tolerating(GONE, this.#member.dataset(name, { signal }))) !== undefined) return;
+    if (name === "" || (await unlessError(this.#member.dataset(name, { signal }), ...GONE)) !== undefined)
+      return;
     await this.#makePlace(parentOf(name), signal);
-    await tolerating(
-      ["ERR_HOLDFAST_DATASET_EXISTS"],
+    await unlessError(
       this.#member.createDataset(name, { properties: { placeholder: true }, signal }),
+      "ERR_HOLDFAST_DATASET_EXISTS",
     );
   }
 
@@ -414,16 +417,16 @@ class Endpoint implements VolumeEndpoint {
     partial: PartialReceive | undefined,
     signal?: AbortSignal,
   ): Promise<DatasetState | undefined> {
-    const state = await tolerating(GONE, stateOf(this.#member, info, signal));
+    const state = await unlessError(stateOf(this.#member, info, signal), ...GONE);
     const path = this.#root === "" ? info.name : info.name.slice(this.#root.length + 1);
     return state && { ...state, path, ...(partial === undefined ? {} : { partial }) };
   }
 
   async #info(path: string, signal?: AbortSignal): Promise<DatasetInfo | undefined> {
     if (this.#whole(path) === "") return undefined;
-    return await tolerating(
-      GONE,
+    return await unlessError(
       this.#open(path, signal).then((dataset) => dataset.info({ signal })),
+      ...GONE,
     );
   }
 

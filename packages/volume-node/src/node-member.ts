@@ -12,7 +12,7 @@ import { HEAP_ROOM_BYTES, memoryBudget } from "@holdfast/memory-budget";
 import {
   FOLDER_LABEL,
   completeTiming,
-  FOURTH_FORMAT_VERSION,
+  CACHED_FORMAT_VERSION_MIN,
   type SomeTiming,
 } from "@holdfast/volume/internal";
 import {
@@ -90,7 +90,7 @@ export function findKnownDamage(
 
 /** True if all members of this volume use the page cache from their start. */
 export function isCachedFolder({ label, formatVersion }: OpenedVolume["superBlock"]): boolean {
-  return label === FOLDER_LABEL && formatVersion > FOURTH_FORMAT_VERSION;
+  return label === FOLDER_LABEL && formatVersion >= CACHED_FORMAT_VERSION_MIN;
 }
 
 /** Joins the volume. A folder's volume uses the page cache. `more` is passed to `openMember` unchanged. The caller closes the device. */

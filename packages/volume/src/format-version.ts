@@ -22,17 +22,11 @@ export const PROTOCOL_VERSION = 1;
 /** The lowest format version whose releases speak this protocol. This release can be a member of such a volume without upgrading it. */
 export const SHARED_FORMAT_VERSION_MIN = 7;
 
-/** The first format version: its volumes name neither a version in their state nor a release. */
-export const FIRST_FORMAT_VERSION = 1;
+/** The lowest format version whose folders use the page cache on Linux, and whose journals may have relaxed entries. */
+export const CACHED_FORMAT_VERSION_MIN = 5;
 
-/** The release that made volumes of {@link FIRST_FORMAT_VERSION}. */
+/** The release that made volumes of format 1, which name neither a version in their state nor a release. */
 export const FIRST_RELEASE = "0.1.0";
-
-/** The format version of release 0.2: its volumes have no epoch of tokens, and no times of members. */
-export const SECOND_FORMAT_VERSION = 2;
-
-/** The format version whose folders bypass the page cache on Linux, and whose journals have only durable entries. */
-export const FOURTH_FORMAT_VERSION = 4;
 
 /** The hash in the super block of each earlier format version. docs/internals/formats/volume.md says how the versions differ. */
 export const EARLIER_FORMAT_HASHES: ReadonlyMap<number, bigint> = new Map([

@@ -44,7 +44,6 @@ import { recordedWriters, type Suspect } from "./recorded-writers.ts";
 import { type EvidenceKind, wallTime } from "./records/owner-record.ts";
 import { fenceRemedy, growCommand, renewCommand } from "./remedies.ts";
 import { renewedState, type TermRenewalSource } from "./renewed-state.ts";
-import { FIRST_FORMAT_VERSION } from "./format-version.ts";
 import { layoutFor, type VolumeLayout } from "./layout.ts";
 import { livingVoters, type WatchPorts } from "./living-voters.ts";
 import { NodeBatch, NodeStore } from "./node-store.ts";
@@ -320,7 +319,7 @@ async function renewSlots(options: RenewOptions, before: BeforeRenewal): Promise
     renewerProcess: ownProcess(processes, device),
   };
   await writeSupers(device, { ...renewing, isRenewing: true }, "first-copy-first");
-  const isEndless = superBlock.formatVersion > FIRST_FORMAT_VERSION;
+  const isEndless = superBlock.formatVersion > 1;
   const outcome: { damage?: Error } = {};
   const renewed = async (payload: Uint8Array, record: CommitRecord): Promise<Uint8Array> => {
     const term = firstTerm(nextGeneration(region));

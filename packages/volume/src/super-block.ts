@@ -34,7 +34,6 @@ import {
 import { layoutFor, SUPER_BLOCK, VolumeTooSmallError } from "./layout.ts";
 import {
   EARLIER_FORMAT_HASHES,
-  FIRST_FORMAT_VERSION,
   FIRST_RELEASE,
   FORMAT_VERSION,
   otherBuild,
@@ -96,7 +95,7 @@ const FIRST_LAYOUT: { readonly [K in keyof FirstSuperBlock]: Field<FirstSuperBlo
   renewerProcess: ProcessRecord,
 };
 
-/** Layout of the super block's payload on volumes of {@link FIRST_FORMAT_VERSION}. */
+/** Layout of the super block's payload on volumes of format 1. */
 export const FirstSuperBlock: StructCodec<FirstSuperBlock> = struct("SuperBlock", FIRST_LAYOUT);
 
 /** Layout of the super block's payload. */
@@ -271,9 +270,7 @@ function decodeSuper(payload: Uint8Array, address: bigint): SuperBlock {
 }
 
 function encodeSuper(superBlock: SuperBlock): Uint8Array {
-  return superBlock.formatVersion === FIRST_FORMAT_VERSION
-    ? FirstSuperBlock.encode(superBlock)
-    : SuperBlock.encode(superBlock);
+  return superBlock.formatVersion === 1 ? FirstSuperBlock.encode(superBlock) : SuperBlock.encode(superBlock);
 }
 
 /** A volume that a later release has made or upgraded. */

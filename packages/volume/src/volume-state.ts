@@ -28,14 +28,7 @@ import {
   u53,
   u64,
 } from "@holdfast/wire-format/internal";
-import {
-  FIRST_FORMAT_VERSION,
-  FIRST_RELEASE,
-  FORMAT_VERSION,
-  RELEASE,
-  RELEASE_BYTES_MAX,
-  SECOND_FORMAT_VERSION,
-} from "./format-version.ts";
+import { FIRST_RELEASE, FORMAT_VERSION, RELEASE, RELEASE_BYTES_MAX } from "./format-version.ts";
 import { FENCE_TAG_BYTES_MAX, NO_PROCESS, ProcessRecord } from "./process-record.ts";
 
 /** A run of blocks. */
@@ -161,7 +154,7 @@ const FIRST_LAYOUT: { readonly [K in keyof FirstVolumeState]: Field<FirstVolumeS
   votes: u16,
 };
 
-/** Layout of the state on volumes of {@link FIRST_FORMAT_VERSION}. */
+/** Layout of the state on volumes of format 1. */
 export const FirstVolumeState: StructCodec<FirstVolumeState> = struct("VolumeState", FIRST_LAYOUT);
 
 const SECOND_LAYOUT: { readonly [K in keyof SecondVolumeState]: Field<SecondVolumeState[K]> } = {
@@ -188,8 +181,8 @@ const newest: StructCodec<Required<VolumeState>> = struct("VolumeState", {
 export const VolumeState: StructCodec<VolumeState> = { ...newest, encode: encodeState, decode: decodeState };
 
 function encodeState(state: VolumeState): Uint8Array {
-  if (state.formatVersion === FIRST_FORMAT_VERSION) return FirstVolumeState.encode(state);
-  if (state.formatVersion === SECOND_FORMAT_VERSION) return second.encode(state);
+  if (state.formatVersion === 1) return FirstVolumeState.encode(state);
+  if (state.formatVersion === 2) return second.encode(state);
   return newest.encode({ tokenEpoch: 0n, lastBackupMs: 0, serverFenceTag: "", ...state });
 }
 
@@ -197,7 +190,7 @@ function decodeState(payload: Uint8Array): VolumeState {
   if (payload.length === FirstVolumeState.sizeBytes)
     return {
       ...FirstVolumeState.decode(payload),
-      formatVersion: FIRST_FORMAT_VERSION,
+      formatVersion: 1,
       release: FIRST_RELEASE,
       cut: 0,
       datasetsRoot: NO_BLOCK,

@@ -62,10 +62,6 @@ export class InFlight<Target extends ReplyTarget> {
     return this.#bytes;
   }
 
-  get isFull(): boolean {
-    return this.#free.length === 0;
-  }
-
   /** Takes a request in and gives its slot, the low half of its cookie. */
   add(target: Target): number {
     const slot = this.#free.pop();

@@ -20,26 +20,13 @@ export const SIMPLE_REPLY_MAGIC = 0x67446698;
 export const CHUNK_MAGIC = 0x668e33ef;
 
 /** Flags of both handshakes: what the server offers and the client echoes. */
-export const HANDSHAKE: { readonly fixedNewstyle: 1; readonly noZeroes: 2 } = {
-  fixedNewstyle: 1,
-  noZeroes: 2,
-};
+export const HANDSHAKE = { fixedNewstyle: 1, noZeroes: 2 } as const;
 
 /** Options of the negotiation. */
-export const OPTION: {
-  readonly abort: 2;
-  readonly list: 3;
-  readonly startTls: 5;
-  readonly go: 7;
-  readonly structuredReply: 8;
-} = { abort: 2, list: 3, startTls: 5, go: 7, structuredReply: 8 };
+export const OPTION = { abort: 2, list: 3, startTls: 5, go: 7, structuredReply: 8 } as const;
 
 /** Types of replies to options; errors have the highest bit. */
-export const OPTION_REPLY: { readonly ack: 1; readonly server: 2; readonly info: 3 } = {
-  ack: 1,
-  server: 2,
-  info: 3,
-};
+export const OPTION_REPLY = { ack: 1, server: 2, info: 3 } as const;
 
 /** What a refusal of an option means, for people. */
 export const OPTION_ERRORS: ReadonlyMap<number, string> = new Map([
@@ -59,19 +46,10 @@ export const TLS_REQUIRED = 0x80000005;
 export const UNKNOWN_EXPORT = 0x80000006;
 
 /** Kinds of information that come with an export. */
-export const INFO: { readonly export: 0; readonly blockSize: 3 } = { export: 0, blockSize: 3 };
+export const INFO = { export: 0, blockSize: 3 } as const;
 
 /** Transmission flags: what an export can do. */
-export const EXPORT_FLAG: {
-  readonly hasFlags: 1;
-  readonly readOnly: 2;
-  readonly flush: 4;
-  readonly fua: 8;
-  readonly trim: 32;
-  readonly writeZeroes: 64;
-  readonly wholeReads: 128;
-  readonly multiConn: 256;
-} = {
+export const EXPORT_FLAG = {
   hasFlags: 1,
   readOnly: 2,
   flush: 4,
@@ -80,17 +58,10 @@ export const EXPORT_FLAG: {
   writeZeroes: 64,
   wholeReads: 128,
   multiConn: 256,
-};
+} as const;
 
 /** Commands of the transmission phase. */
-export const COMMAND: {
-  readonly read: 0;
-  readonly write: 1;
-  readonly disconnect: 2;
-  readonly flush: 3;
-  readonly trim: 4;
-  readonly writeZeroes: 6;
-} = { read: 0, write: 1, disconnect: 2, flush: 3, trim: 4, writeZeroes: 6 };
+export const COMMAND = { read: 0, write: 1, disconnect: 2, flush: 3, trim: 4, writeZeroes: 6 } as const;
 
 /** Flag of a command: its effect is on stable storage when it is answered. */
 export const COMMAND_FUA = 1;
@@ -98,13 +69,7 @@ export const COMMAND_FUA = 1;
 export const COMMAND_WHOLE = 4;
 
 /** Types of chunks of a structured reply; errors have bit 15. */
-export const CHUNK: {
-  readonly none: 0;
-  readonly data: 1;
-  readonly hole: 2;
-  readonly error: 0x8001;
-  readonly errorOffset: 0x8002;
-} = { none: 0, data: 1, hole: 2, error: 0x8001, errorOffset: 0x8002 };
+export const CHUNK = { none: 0, data: 1, hole: 2 } as const;
 /** Flag of the last chunk of a reply. */
 export const CHUNK_DONE = 1;
 /** Bit of the types of chunks that report an error. */

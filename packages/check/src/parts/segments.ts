@@ -31,7 +31,7 @@ export async function checkSegments(
     run.advance(ref.extent.lengthBlocks);
   });
   if (suspects.size === 0) return;
-  // A5
+  // A suspect is damaged only if a commit that was read after the failure still lists it.
   const later = await follower.newest();
   const listed = await listSegments(run, later);
   const names = await DatasetNames.read(run, later);

@@ -13,7 +13,7 @@
  */
 import { readdirSync, readFileSync } from "node:fs";
 import type { ProcessIdentity } from "@holdfast/environment";
-import { hasCode } from "@holdfast/environment/stable";
+import { unlessThrown } from "@holdfast/environment/stable";
 import { isThere } from "../posix.ts";
 import {
   namespaceOf,
@@ -56,7 +56,7 @@ function isProcessGone({ pid, startTime }: ProcessIdentity): boolean {
 function isThreadGone(pid: number, { thread, startTime }: ThreadIdentity): boolean {
   const tasks = `/proc/${pid}/task`;
   const before = readdirSync(tasks);
-  const found = unlessEnded(() => statOf(`${tasks}/${thread}`));
+  const found = unlessThrown(() => statOf(`${tasks}/${thread}`), "ENOENT", "ESRCH");
   // A later thread may have its number.
   if (found?.startTime === startTime) return false;
   // A list breaks off where a thread ends while it is read: two that are equal are whole.
@@ -68,17 +68,8 @@ function isThreadGone(pid: number, { thread, startTime }: ThreadIdentity): boole
 
 /** A thread that has ended meanwhile writes nothing any more. */
 function isBeingKilled(directory: string): boolean {
-  const status = unlessEnded(() => readFileSync(`${directory}/status`, "utf8"));
+  const status = unlessThrown(() => readFileSync(`${directory}/status`, "utf8"), "ENOENT", "ESRCH");
   return status !== undefined && hasKillPending(status);
-}
-
-function unlessEnded<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch (error) {
-    if (hasCode(error, "ENOENT", "ESRCH")) return undefined;
-    throw error;
-  }
 }
 
 /**

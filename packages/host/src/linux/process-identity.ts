@@ -8,7 +8,7 @@
 import { readFileSync, readlinkSync, statSync } from "node:fs";
 import { isMainThread } from "node:worker_threads";
 import type { ProcessIdentity } from "@holdfast/environment";
-import { hasCode, UNKNOWN_PROCESS } from "@holdfast/environment/stable";
+import { UNKNOWN_PROCESS, unlessThrown } from "@holdfast/environment/stable";
 import { bootlessIdentity, ownHostName } from "../posix.ts";
 
 /** What `/proc/PID/stat` says. */
@@ -124,10 +124,5 @@ export function inodeOf(namespace: "pid" | "time" | "net"): bigint {
 }
 
 function linkOf(path: string): string | undefined {
-  try {
-    return readlinkSync(path);
-  } catch (error) {
-    if (hasCode(error, "ENOENT")) return undefined;
-    throw error;
-  }
+  return unlessThrown(() => readlinkSync(path), "ENOENT");
 }

@@ -18,6 +18,7 @@ import {
   type Clock,
   elapsedOn,
   HoldfastError,
+  unlessError,
 } from "@holdfast/environment/internal";
 import {
   ItemsAtRest,
@@ -392,12 +393,11 @@ export class VolumeAtRest {
   async #hasNoMembers(): Promise<boolean> {
     const { device } = this.#ports;
     const tree = new BTree(this.#state.membersRoot, new NodeStore(device, this.#region.fsid));
-    try {
-      return (await this.#read(() => new MemberRecords(tree).list())).size === 0;
-    } catch (error) {
-      if (error instanceof NoRestError) return false;
-      throw error;
-    }
+    const members = await unlessError(
+      this.#read(() => new MemberRecords(tree).list()),
+      NoRestError,
+    );
+    return members?.size === 0;
   }
 
   /**

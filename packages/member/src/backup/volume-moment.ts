@@ -2,7 +2,7 @@
  * A point-in-time view of a whole volume: an ephemeral snapshot of all datasets, taken while a keep pins all objects. Both end with this
  * member, so a killed backup leaves nothing behind.
  */
-import { checkLive } from "@holdfast/environment/internal";
+import { checkLive, unlessError } from "@holdfast/environment/internal";
 import {
   type Dataset,
   type DatasetInfo,
@@ -10,7 +10,7 @@ import {
   type SnapshotInfo,
   temporarySnapshotName,
 } from "@holdfast/item-store/internal";
-import { GONE, type ItemSource, tolerating } from "@holdfast/volume-endpoint/internal";
+import { GONE, type ItemSource } from "@holdfast/volume-endpoint/internal";
 import type { KeptStore, ObjectKeep } from "../objects/object-keep.ts";
 import type { BackupParts } from "./backup-parts.ts";
 import { BackupError } from "./backup-types.ts";
@@ -51,7 +51,7 @@ export class VolumeMoment {
   async take(signal: AbortSignal | undefined): Promise<VolumeContent> {
     for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt += 1) {
       checkLive(signal, "the backup");
-      const content = await tolerating([...GONE, "ERR_HOLDFAST_OBJECT_STORE_UNKNOWN"], this.#attempt(signal));
+      const content = await unlessError(this.#attempt(signal), ...GONE, "ERR_HOLDFAST_OBJECT_STORE_UNKNOWN");
       if (content !== undefined) return content;
       await this.release();
     }
@@ -69,7 +69,7 @@ export class VolumeMoment {
       await Promise.all(
         this.#datasets
           .splice(0, DESTROYED_AT_ONCE)
-          .map((dataset) => tolerating(codes, dataset.destroySnapshot(this.#name))),
+          .map((dataset) => unlessError(dataset.destroySnapshot(this.#name), ...codes)),
       );
   }
 

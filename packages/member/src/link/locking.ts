@@ -19,16 +19,6 @@ export interface LockHold {
   release(): void;
 }
 
-/** Counts of a lock client for status pages and metrics. */
-export interface LockClientStats extends LockClientCounts {
-  /** The number of acquires that a cached lock has satisfied. */
-  readonly cachedTotal: number;
-  /** Requests sent. */
-  readonly requestsTotal: number;
-  /** Invalidations received from servers. */
-  readonly invalidationsTotal: number;
-}
-
 /** The settings and ports of a lock client. */
 export interface LockClientOptions {
   /** Called after WRITE was refused as read-only. Rejects with the reason, or resolves if the range accepts writes again. */
@@ -91,11 +81,9 @@ export interface LockClientDriver {
   report(): LockReport[];
   /** Switches to the server of this term. Invalidations from earlier servers are declined, and their grants ignored. */
   onNewServer(term: bigint): void;
-  /** Fails all pending and future acquires with `ERR_HOLDFAST_LOCK_CLOSED`. Invalidations are still handled. */
-  shutDown(): void;
   /** The member was evicted: it holds nothing, and every acquire, waiting and future, fails with `error`. */
   loseAll(error: Error): void;
   /** See {@link LockClientOptions.obstacle}. */
   obstacle?(): string | undefined;
-  stats(): LockClientStats;
+  stats(): LockClientCounts;
 }

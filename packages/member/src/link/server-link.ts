@@ -3,13 +3,14 @@
  * and numbers operations. It tracks the term and the eviction generation up to which the membership is confirmed.
  */
 import {
-  copyBytes,
   type Cancel,
   type Clock,
+  copyBytes,
   defer,
   DeviceError,
   DONE,
   isError,
+  unlessError,
 } from "@holdfast/environment/internal";
 import { RECLAIM_LOCKS_MAX, ReclaimRequest } from "@holdfast/lock-protocol/internal";
 import { SupersededError } from "@holdfast/item-store";
@@ -445,14 +446,9 @@ export class ServerLink {
   }
 
   async #isForgotten(): Promise<boolean> {
-    try {
-      return await this.#options.isForgotten(this.term);
-    } catch (error) {
-      // A device error does not show that the member was removed, so its wait for that goes on. The caller of `close`
-      // limits the wait.
-      if (error instanceof DeviceError) return false;
-      throw error;
-    }
+    // A device error does not show that the member was removed, so its wait for that goes on. The caller of `close`
+    // limits the wait.
+    return (await unlessError(this.#options.isForgotten(this.term), DeviceError)) ?? false;
   }
 
   async #register({ term, isNew, call }: ServerContact): Promise<void> {

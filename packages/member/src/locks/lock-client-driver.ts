@@ -5,7 +5,12 @@
  * is settled at once. The effects of that event go to the end of the queue.
  */
 import { CancelledError, copyBytes, invariant, Line, onAbort } from "@holdfast/environment/internal";
-import { LockClient, type LockClientEffect, type LockState } from "@holdfast/lock-client";
+import {
+  LockClient,
+  type LockClientCounts,
+  type LockClientEffect,
+  type LockState,
+} from "@holdfast/lock-client";
 import {
   Invalidate,
   InvalidateDone,
@@ -22,7 +27,7 @@ import {
 } from "@holdfast/lock-protocol/internal";
 import { CALL_OVERLOADED, RequestError } from "@holdfast/net-reliable";
 import { equalBytes, type KeyRange } from "@holdfast/wire-format/internal";
-import type { LockClientDriver, LockClientOptions, LockClientStats, LockHold } from "../link/locking.ts";
+import type { LockClientDriver, LockClientOptions, LockHold } from "../link/locking.ts";
 import { Refusal, type Respond, SESSION_ERRORS_MIN, decodeIfValid } from "@holdfast/volume/internal";
 import { AcquireBudget } from "./acquire-budget.ts";
 import { HoldTimes } from "./hold-times.ts";
@@ -71,9 +76,6 @@ class RunningLockClient implements LockClientDriver {
   #isRunning = false;
   #lostError: Error | undefined = undefined;
   #lastId = 0;
-  #cachedTotal = 0;
-  #requestsTotal = 0;
-  #invalidationsTotal = 0;
 
   constructor(options: LockClientOptions) {
     this.#options = options;
@@ -89,16 +91,13 @@ class RunningLockClient implements LockClientDriver {
       this.release(lock, mode);
       return undefined;
     }
-    this.#cachedTotal += 1;
     if (this.#machine.isOverIdleLimit) this.#run(this.#machine.handle({ type: "shrink" }));
     return new Hold(this, lock, mode);
   }
 
   mayRead(range: KeyRange): boolean {
     const lock = this.#machine.touch(lockIdOf(range));
-    if (lock === undefined || (lock.range !== range && !equalBytes(lock.range.end, range.end))) return false;
-    this.#cachedTotal += 1;
-    return true;
+    return lock !== undefined && (lock.range === range || equalBytes(lock.range.end, range.end));
   }
 
   acquire(range: KeyRange, mode: LockMode, signal?: AbortSignal): Promise<LockHold> {
@@ -142,7 +141,6 @@ class RunningLockClient implements LockClientDriver {
     }
     const { start, to, term } = message;
     const invalidation = this.#nextId();
-    this.#invalidationsTotal += 1;
     this.#invalidations.set(invalidation, { start, respond });
     const id = lockIdOf({ start, end: start });
     this.#holdTimes.after(id, () =>
@@ -163,10 +161,6 @@ class RunningLockClient implements LockClientDriver {
     this.#holdTimes.endAll();
   }
 
-  shutDown(): void {
-    this.#run(this.#machine.handle({ type: "shut-down" }));
-  }
-
   loseAll(error: Error): void {
     this.#lostError ??= error;
     this.#run(this.#machine.handle({ type: "lose-all" }));
@@ -177,13 +171,8 @@ class RunningLockClient implements LockClientDriver {
     return this.#options.obstacle?.();
   }
 
-  stats(): LockClientStats {
-    return {
-      ...this.#machine.counts(),
-      cachedTotal: this.#cachedTotal,
-      requestsTotal: this.#requestsTotal,
-      invalidationsTotal: this.#invalidationsTotal,
-    };
+  stats(): LockClientCounts {
+    return this.#machine.counts();
   }
 
   /** Ends one use. Only a {@link Hold} calls this from outside. */
@@ -269,7 +258,6 @@ class RunningLockClient implements LockClientDriver {
   }
 
   #request(range: LockRange, mode: LockMode, held: LockMode): void {
-    this.#requestsTotal += 1;
     const body = LockRequest.encode({ start: range.start, end: range.end, mode, held });
     const { commandLock, commandLockUnlessServed = commandLock } = this.#options;
     const command = mode === "null" || this.#insisting.has(range.id) ? commandLock : commandLockUnlessServed;

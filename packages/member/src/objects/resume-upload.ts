@@ -3,6 +3,7 @@
  *
  * The result of a `publish` stays with the receipt, so the next member knows whether it took effect (W20). So does the draft (O13).
  */
+import { unlessError } from "@holdfast/environment/internal";
 import { OutcomeUnknownError } from "@holdfast/item-store";
 import { ObjectError, ObjectHead, type ObjectPlace } from "@holdfast/object-store";
 import type { ServerLink } from "../link/server-link.ts";
@@ -61,11 +62,8 @@ async function adopt(
 ): Promise<ObjectHead> {
   for (const owner of formers) {
     await client.receipt({ rid: owner }, { signal });
-    try {
-      return await client.adopt({ store, draft, owner }, { place, signal });
-    } catch (error) {
-      if (!(error instanceof ObjectError)) throw error;
-    }
+    const adopted = await unlessError(client.adopt({ store, draft, owner }, { place, signal }), ObjectError);
+    if (adopted !== undefined) return adopted;
   }
   const predicate = "was not written: this process was away for so long that the first part was freed";
   throw new ObjectError("ERR_HOLDFAST_OBJECT_GONE", place, predicate);

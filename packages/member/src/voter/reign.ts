@@ -9,8 +9,7 @@
  * - The process cannot reach its own address: the voter pauses until it can (voter-pause.ts).
  * - Any other error, especially damage: the voter stops for good.
  */
-import { endsWithin } from "@holdfast/environment/internal";
-import { type Cancel, DeviceError } from "@holdfast/environment";
+import { type Cancel, DeviceError, endsWithin } from "@holdfast/environment/internal";
 import {
   DeposedError,
   DeviceStalledError,

@@ -11,6 +11,7 @@ import {
   onAbort,
   type Transport,
   TransportError,
+  unlessError,
 } from "@holdfast/environment/internal";
 import type { Peer } from "@holdfast/quorum";
 
@@ -26,13 +27,9 @@ export function probeAnswerOf(rid: bigint): Uint8Array {
 /** Wakes a voter that rests. True if its socket has taken the connection: an address may lead to another process. */
 export async function knockAt(transport: Transport, socket: string | undefined): Promise<boolean> {
   if (socket === undefined) return false;
-  try {
-    (await transport.dial(socket)).destroy();
-    return true;
-  } catch (error) {
-    if (error instanceof TransportError) return false;
-    throw error;
-  }
+  const stream = await unlessError(transport.dial(socket), TransportError);
+  stream?.destroy();
+  return stream !== undefined;
 }
 
 /**

@@ -1,5 +1,11 @@
 /* Finds the server in the newest record of the volume, and judges whether it uses this device and whether its process lives. */
-import { type ByteStream, defer, DeviceError, type Transport } from "@holdfast/environment/internal";
+import {
+  type ByteStream,
+  defer,
+  DeviceError,
+  type Transport,
+  unlessError,
+} from "@holdfast/environment/internal";
 import { type CommitRecord, readNewestRecord, type Suspect } from "@holdfast/quorum/internal";
 import { ProcessWatch } from "@holdfast/server/internal";
 import {
@@ -244,13 +250,9 @@ export class ServerSearch {
   async #fillCaches(): Promise<void> {
     if (this.#areCachesFilled) return;
     this.#areCachesFilled = true;
-    try {
-      await readNewestHints(this.#parts.region, this.#parts.options.device);
-    } catch (error) {
-      // A device error is ignored: one bad sector among the voters' heartbeats (hints) must not keep a member from
-      // joining.
-      if (!(error instanceof DeviceError)) throw error;
-    }
+    // A device error is ignored: one bad sector among the voters' heartbeats (hints) must not keep a member from
+    // joining.
+    await unlessError(readNewestHints(this.#parts.region, this.#parts.options.device), DeviceError);
   }
 
   /**

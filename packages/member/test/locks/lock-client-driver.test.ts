@@ -31,15 +31,8 @@ test("a lock that was held once is acquired again without a message", async () =
 
   for (const hold of holds) hold?.release();
   expect(holds.map((hold) => hold?.mode)).toEqual(["write", "read", "write"]);
-  expect(a.stats()).toEqual({
-    lockCount: 1,
-    idleCount: 1,
-    userCount: 0,
-    waiterCount: 0,
-    cachedTotal: 3,
-    requestsTotal: 1,
-    invalidationsTotal: 0,
-  });
+  expect(a.stats()).toEqual({ lockCount: 1, idleCount: 1, userCount: 0, waiterCount: 0 });
+  expect(wiring.requestsCount).toBe(1);
 });
 
 test("a range need not be prepared, and one with the same start and another end is not the same lock", async () => {
@@ -173,12 +166,13 @@ test("a cancelled wait rejects at once; the late grant lies idle and harms nobod
 });
 
 test("a wait that is cancelled before it begins sends nothing", async () => {
-  const a = new Wiring().join(A);
+  const wiring = new Wiring();
+  const a = wiring.join(A);
 
   await expect(a.acquire(range, "read", AbortSignal.abort())).rejects.toMatchObject({
     code: "ERR_HOLDFAST_CANCELLED",
   });
-  expect(a.stats().requestsTotal).toBe(0);
+  expect(wiring.requestsCount).toBe(0);
 });
 
 test("a hold is released exactly once", async () => {
@@ -231,17 +225,6 @@ test("a flush that fails leaves the demand unanswered and is told to the member"
   expect(b.stats().waiterCount).toBe(1);
   wiring.server.remove(A);
   (await waiting).release();
-});
-
-test("after shut-down acquires fail, and demands are still answered", async () => {
-  const wiring = new Wiring();
-  const a = wiring.join(A);
-  const b = wiring.join(B);
-  (await a.acquire(range, "write")).release();
-  a.shutDown();
-
-  await expect(a.acquire(range, "write")).rejects.toMatchObject({ code: "ERR_HOLDFAST_LOCK_CLOSED" });
-  (await b.acquire(range, "write")).release();
 });
 
 test("an evicted member fails every wait with the eviction's error and answers no demand", async () => {

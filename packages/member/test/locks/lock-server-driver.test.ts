@@ -10,7 +10,7 @@ import {
 } from "@holdfast/lock-protocol/internal";
 import { ManualClock } from "@holdfast/memory-ports";
 import { CALL_OVERLOADED } from "@holdfast/net-reliable";
-import { createLockServer, type LockServerDriver } from "@holdfast/server/internal";
+import { LockServerDriver } from "@holdfast/server/internal";
 import { expect, test } from "vitest";
 import { quiet, Wiring } from "./lock-wiring.ts";
 import { rangeOf } from "../server-world.ts";
@@ -225,7 +225,7 @@ function bareServer(members: readonly bigint[]): {
   const clock = new ManualClock();
   const badPeers: bigint[] = [];
   const calls: ((error: number, body: Uint8Array) => void)[] = [];
-  const server = createLockServer({
+  const server = new LockServerDriver({
     term: 5n,
     commandInvalidate: 2,
     call(_rid, _command, _body, done) {

@@ -2,7 +2,7 @@
  * Lock drivers joined in memory: calls and answers travel in order, one microtask later, and a gate that a test holds.
  */
 import { type Cancel, type Clock, SILENT_LOGGER } from "@holdfast/environment";
-import { createLockServer, type LockServerDriver, type LockServerOptions } from "@holdfast/server/internal";
+import { LockServerDriver, type LockServerOptions } from "@holdfast/server/internal";
 import { createLockClient } from "../../src/locks/lock-client-driver.ts";
 import type { LockClientDriver, LockClientOptions } from "../../src/link/locking.ts";
 
@@ -46,10 +46,11 @@ export class Wiring {
   readonly server: LockServerDriver;
   gate: () => Promise<void> = () => Promise.resolve();
   manifestVersion = 1n;
+  requestsCount = 0;
   readonly #clients = new Map<bigint, LockClientDriver>();
 
   constructor(options: Partial<LockServerOptions> = {}) {
-    this.server = createLockServer({
+    this.server = new LockServerDriver({
       term: 1n,
       commandInvalidate: INVALIDATE,
       call: (rid, _command, body, done) => {
@@ -71,6 +72,7 @@ export class Wiring {
   join(rid: bigint, options: Partial<LockClientOptions> = {}): LockClientDriver {
     const client = createLockClient({
       call: (_command, body, done) => {
+        this.requestsCount += 1;
         later(() =>
           this.server.handleRequest(rid, body, (error, answer) => later(() => done(error, answer))),
         );

@@ -10,14 +10,12 @@ import { writeSeqOf } from "@holdfast/lock-protocol";
 import { DeviceImage } from "@holdfast/memory-ports";
 import {
   EMPTY_STATE,
-  FIRST_FORMAT_VERSION,
   FirstVolumeState,
   FORMAT_VERSION,
   HINTS_BLOCK,
   HINTS_COUNT,
   readSuper,
   RELEASE,
-  SECOND_FORMAT_VERSION,
   SHARED_FORMAT_VERSION_MIN,
   VOLUME_FORMAT_HASH,
   VOLUME_FORMATS,
@@ -28,8 +26,8 @@ import { itemsAfter, ROUNDS } from "../fixtures/items.mjs";
 import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";
 
 const RELEASED = [
-  { formatVersion: FIRST_FORMAT_VERSION, release: "0.1.0" },
-  { formatVersion: SECOND_FORMAT_VERSION, release: "0.2.0-dev" },
+  { formatVersion: 1, release: "0.1.0" },
+  { formatVersion: 2, release: "0.2.0-dev" },
   { formatVersion: 3, release: "0.3.0-dev" },
   { formatVersion: 4, release: "0.3.0-dev" },
   { formatVersion: 5, release: "0.3.0-dev" },

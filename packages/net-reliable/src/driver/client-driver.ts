@@ -5,7 +5,7 @@
  * together. Answers to the requests in a received chunk are written when that chunk has been processed.
  */
 import type { ByteStream, Cancel } from "@holdfast/environment";
-import { makeAborter } from "@holdfast/environment/stable";
+import { LogLimit, makeAborter } from "@holdfast/environment/stable";
 import { Backoff } from "../backoff.ts";
 import { ClientMachine } from "../client-machine.ts";
 import {
@@ -25,11 +25,17 @@ import { DEFAULT_SESSION_TIMING, type SessionTiming, checkSessionTiming } from "
 import type { ClientSession, ClientSessionOptions, ClientSessionStats } from "./client-options.ts";
 import { FailingDials } from "./failing-dials.ts";
 import { Introductions } from "./introductions.ts";
-import { LogLimit } from "./log-limit.ts";
 import { handlerFailure } from "./request-handler.ts";
 import { Requests } from "./requests.ts";
 import { AttemptPace } from "./attempt-pace.ts";
-import { type SessionPorts, failLater, randomRid, refuseUnknown, withLog } from "./session-ports.ts";
+import {
+  type SessionPorts,
+  failLater,
+  randomRid,
+  refuseUnknown,
+  withLog,
+  WARNINGS_PER_MINUTE_MAX,
+} from "./session-ports.ts";
 import { ClientStreams } from "./stream-client.ts";
 import type { ReceivedStream, StreamRequestOptions } from "./stream-ports.ts";
 
@@ -83,7 +89,7 @@ export class ClientDriver implements ClientSession {
     this.#findServer = findServer ?? (() => Promise.resolve(address));
     this.#ports = withLog(ports);
     this.#backoff = new Backoff(timing);
-    this.#warnings = new LogLimit(ports.clock, this.#ports.log);
+    this.#warnings = new LogLimit(this.#ports, WARNINGS_PER_MINUTE_MAX);
     this.#dials = new FailingDials(ports.clock, this.#ports.log, 2 * timing.greetingTimeoutMs);
     const identity = completeIdentity(options.identity);
     this.#streams = new ClientStreams(

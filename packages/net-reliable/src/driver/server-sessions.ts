@@ -11,6 +11,7 @@ import {
   checkOptions,
   checkText,
   checkUnknownFields,
+  LogLimit,
   objectWith,
   secretly,
   U64_MAX,
@@ -30,11 +31,17 @@ import type { Done } from "../pending-requests.ts";
 import type { ServerConnection, StreamOrigin } from "../server-connection.ts";
 import { type EndReason, ServerMachine } from "../server-machine.ts";
 import { DEFAULT_SESSION_TIMING, checkSessionTiming } from "../timing.ts";
-import { LogLimit } from "./log-limit.ts";
 import { handlerFailure } from "./request-handler.ts";
 import { Requests } from "./requests.ts";
 import type { ServerSessions, ServerSessionsOptions, ServerSessionsStats } from "./server-options.ts";
-import { checkPorts, type SessionPorts, failLater, refuseUnknown, withLog } from "./session-ports.ts";
+import {
+  checkPorts,
+  type SessionPorts,
+  failLater,
+  refuseUnknown,
+  withLog,
+  WARNINGS_PER_MINUTE_MAX,
+} from "./session-ports.ts";
 import { TUNING_OPTIONS } from "./tuning-options.ts";
 import type { ReceivedStream, StreamRequestOptions } from "./stream-ports.ts";
 import { ServerStreams } from "./stream-server.ts";
@@ -142,8 +149,8 @@ class ServerDriver implements ServerSessions {
     checkSessionTiming(timing, Number.POSITIVE_INFINITY);
     this.#heartbeatMs = timing.heartbeatMs;
     this.#ports = withLog(ports);
-    this.#refusalWarnings = new LogLimit(ports.clock, this.#ports.log);
-    this.#memberWarnings = new LogLimit(ports.clock, this.#ports.log);
+    this.#refusalWarnings = new LogLimit(this.#ports, WARNINGS_PER_MINUTE_MAX);
+    this.#memberWarnings = new LogLimit(this.#ports, WARNINGS_PER_MINUTE_MAX);
     this.#streams = new ServerStreams(
       { handle: options.handleStream, limits: options.streamLimits, timing },
       (rid, ticket) => this.request(rid, COMMAND_COME, ticket),

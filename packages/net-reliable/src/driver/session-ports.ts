@@ -46,6 +46,9 @@ export function withLog(ports: SessionPorts): Required<SessionPorts> {
   return { transport, clock, random, cryptography, log };
 }
 
+/** Warnings per minute that unauthenticated peers can cause. Further warnings are only counted. */
+export const WARNINGS_PER_MINUTE_MAX = 20;
+
 const EMPTY = new Uint8Array(0);
 
 /** Calls `done` with an error after the current call has returned. The returned function cancels that. */

@@ -4,11 +4,10 @@
  * A pause of the process looks like one slow request, so the value reported to others is a median.
  */
 import type { BlockDevice } from "@holdfast/environment";
-import { defer, deviceWith } from "@holdfast/environment/stable";
+import { defer, deviceWith, LogLimit } from "@holdfast/environment/stable";
 import { type Latency, LATENCY_MS_MAX, slowestMs } from "../latency.ts";
 import type { QuorumTiming } from "../quorum-timing.ts";
 import type { QuorumPorts } from "./block-io.ts";
-import { RepeatedWarning } from "./repeated-warning.ts";
 
 /** How long a measurement stays valid, in milliseconds. */
 const MEMORY_MS = 60_000;
@@ -63,7 +62,7 @@ export class LatencyMeter {
   readonly #ports: QuorumPorts;
   readonly #timing: QuorumTiming;
   readonly #lateMs: () => number;
-  readonly #warning: RepeatedWarning;
+  readonly #warning: LogLimit;
   readonly #reads: Samples = new Samples();
   readonly #hints: Samples = new Samples();
   readonly #commits: Samples = new Samples();
@@ -79,7 +78,7 @@ export class LatencyMeter {
     this.#lateMs = lateMs;
     this.#ports = ports;
     this.#timing = timing;
-    this.#warning = new RepeatedWarning(ports);
+    this.#warning = new LogLimit(ports, 1);
     this.device = deviceWith(device, {
       read: (offset, into) => this.#measure(this.#reads, device.read(offset, into)),
       write: async (offset, bytes, options) => {

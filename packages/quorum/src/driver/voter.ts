@@ -4,7 +4,7 @@
  * Elections and hints never wait for sessions or for the server.
  */
 import { blockOffset, type Cancel, type Clock, DeviceError } from "@holdfast/environment";
-import { defer } from "@holdfast/environment/stable";
+import { defer, LogLimit } from "@holdfast/environment/stable";
 import { countIds } from "../block-reading.ts";
 import { Campaign, type CampaignEffect, type CampaignEvent } from "../campaign.ts";
 import type { QuorumTiming } from "../quorum-timing.ts";
@@ -32,7 +32,6 @@ import { Patience } from "./patience.ts";
 import { type Probe, Probes } from "./probes.ts";
 import { surveyTerms } from "./newest-record.ts";
 import { unlessStalled } from "./stall.ts";
-import { RepeatedWarning } from "./repeated-warning.ts";
 import { WaitWarnings } from "./wait-warnings.ts";
 
 /** Settings of a voter. */
@@ -155,8 +154,8 @@ class VoterDriver implements Voter {
   readonly #ports: QuorumPorts;
   readonly #campaign: Campaign;
   readonly #running: Set<Promise<void>> = new Set();
-  readonly #readFailures: RepeatedWarning;
-  readonly #writeFailures: RepeatedWarning;
+  readonly #readFailures: LogLimit;
+  readonly #writeFailures: LogLimit;
   readonly #waits: WaitWarnings;
   readonly #patience: Patience;
   readonly #meter: LatencyMeter;
@@ -182,8 +181,8 @@ class VoterDriver implements Voter {
     this.#patience = patience;
     this.#meter = new LatencyMeter(ports, timing, () => patience.lateMs);
     this.#ports = { clock: patience.clock, random: ports.random, log: ports.log, device: this.#meter.device };
-    this.#readFailures = new RepeatedWarning(ports);
-    this.#writeFailures = new RepeatedWarning(ports);
+    this.#readFailures = new LogLimit(ports, 1);
+    this.#writeFailures = new LogLimit(ports, 1);
     this.#waits = new WaitWarnings(options, ports);
     this.#probes =
       network &&

@@ -1,11 +1,11 @@
 /*
  * Logs why a voter without a server does not run for server, and what an operator can do.
  */
+import { LogLimit } from "@holdfast/environment/stable";
 import type { CampaignEffect, CampaignWait } from "../campaign.ts";
 import type { Hint, VoterPlace } from "../hint.ts";
 import { DEFAULT_REMEDIES, type QuorumRemedies } from "../remedies.ts";
 import type { QuorumPorts } from "./block-io.ts";
-import { RepeatedWarning } from "./repeated-warning.ts";
 
 /** A reason to wait. */
 type Wait = CampaignWait | Extract<CampaignEffect, { type: "short-of-votes" }>;
@@ -23,7 +23,7 @@ export class WaitWarnings {
   readonly #voter: Waiter;
   readonly #remedies: QuorumRemedies;
   readonly #ports: QuorumPorts;
-  readonly #byEvent: Map<string, RepeatedWarning> = new Map();
+  readonly #byEvent: Map<string, LogLimit> = new Map();
 
   constructor(voter: Waiter, ports: QuorumPorts) {
     this.#voter = voter;
@@ -79,7 +79,7 @@ export class WaitWarnings {
   }
 
   #tell(facts: { readonly event: string } & Record<string, unknown>, message: string): void {
-    const warning = this.#byEvent.getOrInsertComputed(facts.event, () => new RepeatedWarning(this.#ports));
+    const warning = this.#byEvent.getOrInsertComputed(facts.event, () => new LogLimit(this.#ports, 1));
     warning.warn({ rid: this.#voter.rid, ...facts }, message);
   }
 }

@@ -5,7 +5,7 @@
 import { realpath } from "node:fs/promises";
 import { posix } from "node:path";
 import { isDeepStrictEqual } from "node:util";
-import { hasCode } from "@holdfast/environment/internal";
+import { unlessError } from "@holdfast/environment/internal";
 import { UsageError } from "@holdfast/text";
 import { type LocalSide, parseLocalSide, pathWithin, sideText, withStores } from "./side-address.ts";
 import { readSideSettings, SIDE_FIELDS, type SideField, type SideSettings } from "./side-settings.ts";
@@ -122,10 +122,8 @@ export async function checkConfined(side: LocalSide, only: string): Promise<void
 
 /** A folder without links; one that is missing is where it would be made. */
 async function realPlace(path: string): Promise<string> {
-  try {
-    return await realpath(path);
-  } catch (error) {
-    if (!hasCode(error, "ENOENT")) throw error;
-    return posix.join(await realPlace(posix.dirname(path)), posix.basename(path));
-  }
+  return (
+    (await unlessError(realpath(path), "ENOENT")) ??
+    posix.join(await realPlace(posix.dirname(path)), posix.basename(path))
+  );
 }

@@ -16,8 +16,7 @@ import {
   type VolumeCopyCalls,
   type VolumeFacts,
 } from "@holdfast/environment/internal";
-import { VOLUME_TRAITS } from "@holdfast/volume-endpoint/internal";
-import type { VolumeEndpoint } from "@holdfast/volume-endpoint";
+import { VOLUME_TRAITS, type VolumeEndpoint } from "@holdfast/volume-endpoint/internal";
 import { NotFoundError } from "@holdfast/text";
 import { currentHost } from "@holdfast/host";
 import {

@@ -1,6 +1,5 @@
 /* The server's part of a continuous backup: it collects the changes, orders a member to send them, and records the progress. */
-import { type Cancel, Mutex } from "@holdfast/environment";
-import { encodeJson } from "@holdfast/environment/internal";
+import { type Cancel, encodeJson, Mutex } from "@holdfast/environment/internal";
 import {
   BackupCommand,
   type BackupHome,

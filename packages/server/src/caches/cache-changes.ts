@@ -1,7 +1,6 @@
 /* The changes that caches make in the objects tree. */
 import { OBJECT_LABEL_BYTES_MAX, type ObjectHead } from "@holdfast/object-store/internal";
 import { type Description, type FetchFailure, noteOf, ObjectNote } from "@holdfast/on-demand/internal";
-import { NoSpaceError } from "@holdfast/volume";
 import { nameCached } from "../objects/naming.ts";
 import type { ObjectChange } from "../objects/object-change.ts";
 import type { Apply } from "../objects/object-commits.ts";
@@ -13,16 +12,6 @@ export async function commitChange<T>(objects: Objects, apply: Apply<T>): Promis
   const { value, dropped } = await objects.commits.mutate(apply);
   await objects.reaper.free(dropped);
   return value;
-}
-
-/** Awaits a change that can be postponed. Resolves with undefined if the volume has no room for it. */
-export async function unlessFull<T>(change: Promise<T>): Promise<T | undefined> {
-  try {
-    return await change;
-  } catch (error) {
-    if (error instanceof NoSpaceError) return undefined;
-    throw error;
-  }
 }
 
 /** Records the origin's description of a name. A different version, size or digest makes a new object (P6). */

@@ -4,12 +4,13 @@
  *
  * Eviction waits for no reader (P9). A reader notices reused blocks by their checksums, and has the range fetched again.
  */
-import { BLOCK_BYTES, Mutex } from "@holdfast/environment";
+import { BLOCK_BYTES, Mutex, unlessError } from "@holdfast/environment/internal";
 import type { ObjectExtent, ObjectHead, StoreState } from "@holdfast/object-store";
+import { NoSpaceError } from "@holdfast/volume";
 import type { ObjectChange } from "../objects/object-change.ts";
 import type { ObjectTree } from "../objects/tree/object-tree.ts";
 import type { ServiceContext } from "../service.ts";
-import { commitChange, discard, punch, unlessFull } from "./cache-changes.ts";
+import { commitChange, discard, punch } from "./cache-changes.ts";
 import type { Uses } from "./uses.ts";
 
 /** A limited cache keeps one name for each block of its limit, but at least this many. Names without data take space too. */
@@ -105,7 +106,7 @@ export class CacheEvictor {
       }
       return victims.length > 0 ? evicted : undefined;
     });
-    const evicted = await unlessFull(evicting);
+    const evicted = await unlessError(evicting, NoSpaceError);
     for (const { head, extent } of evicted ?? []) {
       onEvicted(head.store, extent?.bytes ?? 0);
       log.debug(

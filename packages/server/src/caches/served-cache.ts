@@ -5,7 +5,7 @@
  * in the tree already, or reaches the machine after the request, and no reader misses its answer. That answer needs no check of the
  * reign: it only tells the reader to retry.
  */
-import { BLOCK_BYTES, elapsedOn, MIB } from "@holdfast/environment/internal";
+import { BLOCK_BYTES, elapsedOn, MIB, unlessError } from "@holdfast/environment/internal";
 import {
   LOCATED_EXTENTS_MAX,
   type ObjectExtent,
@@ -43,7 +43,6 @@ import {
   enterMissing,
   enterRefusal,
   forgetMissing,
-  unlessFull,
 } from "./cache-changes.ts";
 import type { CacheEvictor } from "./cache-evictor.ts";
 import { defaultLimitBytes } from "./default-limit.ts";
@@ -189,11 +188,12 @@ export class ServedCache {
     // Trouble of one process, such as a missing certificate, must not cost the others their stale version.
     const denial = failure?.kind === "denied" && failure.isAnswer === true ? failure : undefined;
     if (denial !== undefined && isAboutName(claim) && this.driver.machine.isRefusal(rid, denial))
-      await unlessFull(
+      await unlessError(
         commitChange(objects, async (change) => {
           if (this.driver.machine.held(rid, id.claim) !== undefined)
             await enterRefusal(change, { store: this.#store, name: claim.name });
         }),
+        NoSpaceError,
       );
     if (failure?.kind === "not-found" && isAboutName(claim))
       this.#missing.add(claim.name, failure, elapsedOn(clock));
@@ -290,8 +290,10 @@ export class ServedCache {
     while (left.length > 0) {
       const names = left;
       left =
-        (await unlessFull(commitChange(objects, (change) => forgetMissing(change, this.#store, names)))) ??
-        [];
+        (await unlessError(
+          commitChange(objects, (change) => forgetMissing(change, this.#store, names)),
+          NoSpaceError,
+        )) ?? [];
     }
   }
 

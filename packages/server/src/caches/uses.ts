@@ -1,9 +1,10 @@
 /* Records when cached objects were used. Uses are collected, so that reading causes few commits. */
-import type { Cancel } from "@holdfast/environment";
+import { type Cancel, unlessError } from "@holdfast/environment/internal";
 import type { ObjectHead } from "@holdfast/object-store";
+import { NoSpaceError } from "@holdfast/volume";
 import type { ObjectChange } from "../objects/object-change.ts";
 import type { ServiceContext } from "../service.ts";
-import { commitChange, unlessFull } from "./cache-changes.ts";
+import { commitChange } from "./cache-changes.ts";
 
 /** How long uses are collected. */
 const COLLECT_MS = 5000;
@@ -53,6 +54,9 @@ export class Uses {
   async #record(): Promise<void> {
     let isDone: boolean | undefined = this.#pending.size === 0;
     while (isDone === false)
-      isDone = await unlessFull(commitChange(this.#context.objects, (change) => this.enter(change)));
+      isDone = await unlessError(
+        commitChange(this.#context.objects, (change) => this.enter(change)),
+        NoSpaceError,
+      );
   }
 }

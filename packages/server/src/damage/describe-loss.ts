@@ -1,6 +1,5 @@
 /* Determines which datasets and snapshots have lost items in a damaged segment. Rows of destroyed datasets and of logs do not count. */
-import type { Assessment, Readers } from "@holdfast/compaction";
-import { LOST_KEYS_MAX } from "@holdfast/compaction/internal";
+import { type Assessment, LOST_KEYS_MAX, type Readers } from "@holdfast/compaction/internal";
 import { U64_MAX } from "@holdfast/environment/internal";
 import {
   DATASET_ZONE,

@@ -80,43 +80,10 @@ export interface ReclaimOutcome {
   readonly isLast: boolean;
 }
 
-/** The lock service of one term. */
-export interface LockServerDriver {
-  /** Handles a LOCK request; `respond` is called once, when the lock is granted or refused. */
-  handleRequest(rid: bigint, body: Uint8Array, respond: Respond): void;
-  /** Refuses a member's request, if it is still waiting, because the range is now served. */
-  dismiss(rid: bigint, range: LockRange): void;
-  /** Runs `work` while no member holds any of these locks, which are in key order. */
-  seize<T>(ranges: readonly LockRange[], work: () => Promise<T>): Promise<T>;
-  /** Handles a RECLAIM request of an awaited member. */
-  handleReclaim(rid: bigint, body: Uint8Array): ReclaimOutcome;
-  /** Names the members that may hold locks from earlier terms. Call it once, even with an empty list: no lock is granted before. */
-  beginRecovery(members: readonly bigint[]): void;
-  /** Notes that an awaited member has reported all its locks. Idempotent. */
-  reclaimed(rid: bigint): void;
-  /** Removes a member that has left, or whose eviction is committed and whose journal is replayed. Idempotent. */
-  remove(rid: bigint): void;
-  /** True while a request waits for this member to give up a lock. */
-  isWanted(rid: bigint): boolean;
-  /** The members that recovery still waits for. A member whose report was invalid is listed until it is removed. */
-  pendingRecovery(): readonly bigint[];
-  /** Drops pending effects and sends nothing further. Waiting seizures fail with `error`. */
-  stop(error?: unknown): void;
-  /** The locks of which members hold parts. */
-  splitLocks(): readonly SplitLock[];
-  stats(): LockServerCounts;
-  /** The locks that are held for writing, including grants that have not been sent yet. */
-  writeLocks(): ReturnType<LockServer["writeLocks"]>;
-}
-
-/** Creates the lock service of one term. */
-export function createLockServer(options: LockServerOptions): LockServerDriver {
-  return new RunningLockServer(options);
-}
-
 const NOTHING = new Uint8Array(0);
 
-class RunningLockServer implements LockServerDriver {
+/** The lock service of one term. */
+export class LockServerDriver {
   readonly #options: LockServerOptions;
   readonly #machine: LockServer;
   readonly #responds: Map<number, Respond> = new Map();
@@ -141,6 +108,7 @@ class RunningLockServer implements LockServerDriver {
     this.#fullWindows = new FullWindows(options.clock, (invalidations) => this.#post(invalidations));
   }
 
+  /** Handles a LOCK request; `respond` is called once, when the lock is granted or refused. */
   handleRequest(rid: bigint, body: Uint8Array, respond: Respond): void {
     const message = decodeIfValid(LockRequest, body);
     const range = message === undefined ? undefined : rangeOf(message);
@@ -156,11 +124,13 @@ class RunningLockServer implements LockServerDriver {
     if (message.mode !== "null" && this.#machine.isRecovering) this.#options.onAwaited?.();
   }
 
+  /** Runs `work` while no member holds any of these locks, which are in key order. */
   seize<T>(ranges: readonly LockRange[], work: () => Promise<T>): Promise<T> {
     if (this.#machine.isRecovering) this.#options.onAwaited?.();
     return this.#seizures.run(ranges, work);
   }
 
+  /** Handles a RECLAIM request of an awaited member. */
   handleReclaim(rid: bigint, body: Uint8Array): ReclaimOutcome {
     const message = decodeIfValid(ReclaimRequest, body);
     const reportedLocks = message === undefined ? undefined : reportedLocksOf(message.locks);
@@ -174,27 +144,33 @@ class RunningLockServer implements LockServerDriver {
     return { error: isRefused ? LOCK_REFUSALS.noGrace : 0, isLast: message.isLast };
   }
 
+  /** Names the members that may hold locks from earlier terms. Call it once, even with an empty list: no lock is granted before. */
   beginRecovery(members: readonly bigint[]): void {
     this.#post(this.#machine.handle({ type: "begin-recovery", members }));
   }
 
+  /** Notes that an awaited member has reported all its locks. Idempotent. */
   reclaimed(rid: bigint): void {
     this.#post(this.#machine.handle({ type: "reclaimed", rid }));
   }
 
+  /** Removes a member that has left, or whose eviction is committed and whose journal is replayed. Idempotent. */
   remove(rid: bigint): void {
     this.#fullWindows.forget(rid);
     this.#post(this.#machine.handle({ type: "remove", rid }));
   }
 
+  /** True while a request waits for this member to give up a lock. */
   isWanted(rid: bigint): boolean {
     return this.#machine.isWanted(rid);
   }
 
+  /** The members that recovery still waits for. A member whose report was invalid is listed until it is removed. */
   pendingRecovery(): readonly bigint[] {
     return this.#machine.awaited;
   }
 
+  /** Drops pending effects and sends nothing further. Waiting seizures fail with `error`. */
   stop(error?: unknown): void {
     this.#isStopped = true;
     this.#seizures.close(error);
@@ -203,10 +179,12 @@ class RunningLockServer implements LockServerDriver {
     this.#responds.clear();
   }
 
+  /** Refuses a member's request, if it is still waiting, because the range is now served. */
   dismiss(rid: bigint, range: LockRange): void {
     this.#post(this.#machine.handle({ type: "dismiss", rid, range, refusal: LOCK_REFUSALS.served }));
   }
 
+  /** The locks of which members hold parts. */
   splitLocks(): readonly SplitLock[] {
     return this.#machine.splitLocks;
   }
@@ -215,6 +193,7 @@ class RunningLockServer implements LockServerDriver {
     return this.#machine.counts();
   }
 
+  /** The locks that are held for writing, including grants that have not been sent yet. */
   *writeLocks(): ReturnType<LockServer["writeLocks"]> {
     for (const lock of this.#machine.writeLocks()) if (!isSeizure(lock.rid)) yield lock;
   }

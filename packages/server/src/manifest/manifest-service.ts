@@ -17,17 +17,12 @@ import {
   RecordSegmentsRequest,
 } from "@holdfast/volume/internal";
 import { BlockRef, compareBytes } from "@holdfast/wire-format/internal";
-import type { Committer } from "../commits/committer.ts";
-import type { Operations } from "../commits/operations.ts";
 import type { Handler, Service } from "../service.ts";
-import type { Compactor } from "./compactor.ts";
+import type { CoreContext } from "../core-context.ts";
 
 /** Options of {@link ManifestService}. */
-export interface ManifestServiceOptions {
-  readonly committer: Committer;
-  readonly operations: Operations;
+export interface ManifestServiceOptions extends Pick<CoreContext, "committer" | "operations" | "compactor"> {
   readonly leadership: Pick<Leadership, "check">;
-  readonly compactor: Compactor;
 }
 
 /** The manifest at one server. */

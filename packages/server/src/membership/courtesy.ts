@@ -7,27 +7,22 @@
  * A note on the volume tells later servers that the member has no lease, so that they need not wait for it either. The removal of the note
  * is committed before the member gets a lease again.
  */
-import type { Clock, Logger } from "@holdfast/environment";
 import { courtesyMsOf, type MemberTiming, NoSpaceError } from "@holdfast/volume/internal";
 import type { Committer } from "../commits/committer.ts";
 import { Deadlines } from "./deadlines.ts";
-import type { Roster } from "./roster.ts";
+import type { CoreContext } from "../core-context.ts";
 
 /** The most members that may be away at a time, a quarter of the limit of members. Each keeps a session, a journal and its grants. */
 export const AWAY_MEMBERS_MAX = 256;
 
 /** Options of {@link Courtesy}. */
-export interface CourtesyOptions {
-  readonly clock: Clock;
+export interface CourtesyOptions extends Pick<CoreContext, "clock" | "roster" | "onFatal" | "log"> {
   readonly timing: Pick<MemberTiming, "courtesyMs">;
-  readonly roster: Roster;
   readonly committer: Pick<Committer, "mutate">;
   /** True while something waits for this member. */
   readonly isWanted: (rid: bigint) => boolean;
   /** Bars a member at once, and evicts it. */
   readonly evict: (rid: bigint) => Promise<void>;
-  readonly onFatal: (error: unknown) => void;
-  readonly log: Logger;
 }
 
 /** Why a courtesy ends with an eviction. */

@@ -14,16 +14,7 @@
  * each member. They write to blocks of the server's own member, which therefore does not leave before they end. If that member cannot
  * join, the server still removes those whose journal is empty: their blocks may be the room that it lacks.
  */
-import {
-  type BlockDevice,
-  type Clock,
-  defer,
-  invariant,
-  type Logger,
-  Mutex,
-  type Processes,
-  Semaphore,
-} from "@holdfast/environment/internal";
+import { defer, invariant, Mutex, type Processes, Semaphore } from "@holdfast/environment/internal";
 import {
   hasUserKey,
   isUnreadableJournal,
@@ -48,20 +39,19 @@ import {
   type MemberRecord,
   NoSpaceError,
 } from "@holdfast/volume/internal";
-import type { Committer } from "../commits/committer.ts";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
 import { endLogging } from "../watches/logging.ts";
 import { Deadlines } from "./deadlines.ts";
+import type { CoreContext } from "../core-context.ts";
 
 /** Options of {@link Evictions}. */
-export interface EvictionsOptions {
-  readonly device: BlockDevice;
-  readonly fsid: bigint;
+export interface EvictionsOptions extends Pick<
+  CoreContext,
+  "device" | "fsid" | "clock" | "committer" | "onFatal" | "log"
+> {
   /** The server's own member: writes the segments. */
   readonly rid: bigint;
   readonly term: bigint;
-  readonly clock: Clock;
-  readonly committer: Committer;
   readonly processes?: Processes | undefined;
   /** Resolves when the server's own member is present. Replays write to blocks granted to that member. */
   readonly ownMember: Promise<void>;
@@ -80,9 +70,6 @@ export interface EvictionsOptions {
   readonly onShortage?: (() => void) | undefined;
   /** Called for each dataset after a damaged journal was given up. */
   readonly onReplaced?: (dataset: bigint) => void;
-  /** Called when a retried eviction fails. */
-  readonly onFatal: (error: unknown) => void;
-  readonly log: Logger;
 }
 
 /** Delay before an eviction that lacked space is retried. */

@@ -4,9 +4,10 @@
  * No network lies between them and a server that listens on that host only. If they keep writing hints, they are running, and only a busy
  * processor delays their report. A paused or dead member writes no hints, so its deadline is not extended.
  */
-import { type BlockDevice, type Cancel, type Clock, DeviceError } from "@holdfast/environment";
+import { type Cancel, DeviceError, unlessError } from "@holdfast/environment/internal";
 import type { Hint, QuorumRegion } from "@holdfast/quorum";
 import { type MemberTiming, readNewestHints } from "@holdfast/volume/internal";
+import type { CoreContext } from "../core-context.ts";
 
 /** The hints are read this many times per `recoveryMs`. Most recoveries end before the first read. */
 const READINGS = 5;
@@ -15,10 +16,8 @@ const READINGS = 5;
 const RECOVERIES_MAX = 10;
 
 /** Options of {@link HintWatch}. */
-export interface HintWatchOptions {
+export interface HintWatchOptions extends Pick<CoreContext, "device" | "clock" | "onFatal"> {
   readonly region: QuorumRegion;
-  readonly device: BlockDevice;
-  readonly clock: Clock;
   readonly timing: Pick<MemberTiming, "recoveryMs">;
   /** The server's host, as the hints name it. */
   readonly host: string;
@@ -28,7 +27,6 @@ export interface HintWatchOptions {
   readonly onRunning: (rid: bigint, untilMs: number) => void;
   /** Called after each reading. */
   readonly onRead: () => void;
-  readonly onFatal: (error: unknown) => void;
 }
 
 /** Watches the hints while members are missing. */
@@ -69,12 +67,9 @@ export class HintWatch {
 
   async #read(): Promise<void> {
     const { region, device, onRead } = this.#options;
-    try {
-      this.#compare(await readNewestHints(region, device));
-    } catch (error) {
-      // Unreadable hints prolong nothing. The reign's watchdog judges the device.
-      if (!(error instanceof DeviceError)) throw error;
-    }
+    // Unreadable hints prolong nothing. The reign's watchdog judges the device.
+    const hints = await unlessError(readNewestHints(region, device), DeviceError);
+    if (hints !== undefined) this.#compare(hints);
     onRead();
     this.#readLater();
   }

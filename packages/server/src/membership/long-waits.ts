@@ -3,9 +3,9 @@
  *
  * With the default timeouts no wait is that long, so no notice is sent.
  */
-import type { Cancel, Clock } from "@holdfast/environment";
+import type { Cancel } from "@holdfast/environment";
 import type { LongWait } from "@holdfast/volume";
-import type { Roster } from "./roster.ts";
+import type { CoreContext } from "../core-context.ts";
 
 /** A wait counts as long once its remaining time has been at least this many milliseconds. */
 const LONG_MS = 5000;
@@ -14,9 +14,7 @@ const LONG_MS = 5000;
 const NOTICE_EVERY_MS = 250;
 
 /** Options of {@link LongWaits}. */
-export interface LongWaitsOptions {
-  readonly clock: Clock;
-  readonly roster: Roster;
+export interface LongWaitsOptions extends Pick<CoreContext, "clock" | "roster" | "onFatal"> {
   /** True while something waits for this member. */
   readonly isWanted: (rid: bigint) => boolean;
   readonly nameOf: (rid: bigint) => Promise<string>;
@@ -24,7 +22,6 @@ export interface LongWaitsOptions {
   readonly livesHere: (rid: bigint) => Promise<boolean>;
   /** Sends the notice to a member. */
   readonly tell: (rid: bigint, wait: LongWait) => Promise<void>;
-  readonly onFatal: (error: unknown) => void;
 }
 
 /** The long waits of one server. */

@@ -4,7 +4,7 @@
  * A request is answered after the commit that holds its effect or, if it has none, after a check that began after its arrival (E8 in
  * docs/internals/protocols/election.md).
  */
-import type { Clock, Logger } from "@holdfast/environment";
+import type { Clock } from "@holdfast/environment";
 import { JOURNAL_HALF_BLOCKS_MIN } from "@holdfast/item-store";
 import type { Leadership } from "@holdfast/quorum";
 import { CHUNK_BLOCKS } from "@holdfast/segment/internal";
@@ -29,25 +29,22 @@ import {
   Refusal,
   type StoredExtent,
   TuneOperation,
-  type VolumeSizes,
   wallTime,
 } from "@holdfast/volume/internal";
-import type { Committer } from "../commits/committer.ts";
 import { livingMember, type Operations } from "../commits/operations.ts";
 import type { VolumeTrees } from "../commits/volume-trees.ts";
-import type { Compactor } from "../manifest/compactor.ts";
 import { RefusedError } from "../refusals.ts";
 import type { Handler, Service } from "../service.ts";
 import { withSpace } from "../space/with-space.ts";
 import { namesOf, olderProcessesOf } from "./older-processes.ts";
+import type { CoreContext } from "../core-context.ts";
 
 /** Options of {@link MemberService}. */
-export interface MemberServiceOptions {
-  readonly committer: Committer;
-  readonly operations: Operations;
+export interface MemberServiceOptions extends Pick<
+  CoreContext,
+  "committer" | "operations" | "compactor" | "sizes" | "log"
+> {
   readonly leadership: Pick<Leadership, "term" | "check">;
-  readonly compactor: Compactor;
-  readonly sizes: VolumeSizes;
   readonly clock: Pick<Clock, "wallMs">;
   /** A member left, and may have blocks in quarantine. */
   readonly onOwner: (rid: bigint) => void;
@@ -59,7 +56,6 @@ export interface MemberServiceOptions {
   readonly beforeLease?: (rid: bigint) => Promise<void>;
   /** A member has changed its times, and the change is committed. */
   readonly onTimes?: (rid: bigint, times: MemberTimes) => void;
-  readonly log: Logger;
 }
 
 /** A leaving member's statement about its writes in flight. */

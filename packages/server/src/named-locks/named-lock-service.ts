@@ -4,7 +4,7 @@
  * Only a farewell or the exit of the process ends a lease early (K7). An eviction does not, nor does the word of a fence agent or an
  * operator. They keep a process from writing to the volume, but named locks protect things elsewhere.
  */
-import type { Processes } from "@holdfast/environment";
+import { type Processes, unlessError } from "@holdfast/environment/internal";
 import {
   LOCK_LEASE_MAX_MS,
   NAMED_LOCK_COMMANDS,
@@ -110,16 +110,14 @@ export class NamedLockService implements Service {
 
   async #reserveTokens(): Promise<TokenRange | undefined> {
     const { committer, clock } = this.#context;
-    try {
-      return await committer.mutate((trees) => {
+    return await unlessError(
+      committer.mutate((trees) => {
         const tokenEpoch = nextTokenEpoch(trees.state, clock.wallMs());
         trees.amend({ tokenEpoch });
         return Promise.resolve(tokensOfEpoch(tokenEpoch));
-      });
-    } catch (error) {
-      if (error instanceof NoSpaceError) return undefined;
-      throw error;
-    }
+      }),
+      NoSpaceError,
+    );
   }
 
   async #list(isNewcomer: boolean): Promise<readonly RecordedLease[]> {
@@ -158,16 +156,15 @@ export class NamedLockService implements Service {
   }
 
   async #remove(rid: bigint): Promise<void> {
-    try {
-      await this.#context.committer.mutate(({ members }) => {
+    // A record that stays is harmless: the next server waits for this lease, and removes it then.
+    await unlessError(
+      this.#context.committer.mutate(({ members }) => {
         this.#lessees.delete(rid);
         this.#context.onLeases?.(this.#lessees.size > 0);
         return members.removeLease(rid);
-      });
-    } catch (error) {
-      // A record that stays is harmless: the next server waits for this lease, and removes it then.
-      if (!(error instanceof NoSpaceError)) throw error;
-    }
+      }),
+      NoSpaceError,
+    );
   }
 }
 

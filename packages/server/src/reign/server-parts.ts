@@ -7,7 +7,7 @@
 import type { BlockExtent } from "@holdfast/environment";
 import type { ServerSessions } from "@holdfast/net-reliable";
 import { Beacons, isLastTerm, type Leadership, Patience, type QuorumRegion } from "@holdfast/quorum/internal";
-import { type LockServerDriver, createLockServer } from "../locks/lock-server-driver.ts";
+import { LockServerDriver } from "../locks/lock-server-driver.ts";
 import { Command, quorumRegionOf, VolumeGeometry, VolumeState } from "@holdfast/volume/internal";
 import { Membership } from "../membership/membership.ts";
 import { Roster } from "../membership/roster.ts";
@@ -105,37 +105,19 @@ export class ServerParts {
     this.compactor = this.#makeCompactor();
     this.locks = this.#makeLocks();
     const common = {
+      ...options,
       device: watch.device,
       fsid: options.superBlock.fsid,
-      process: options.process,
-      processes: options.processes,
-      superBlock: options.superBlock,
       geometry: this.geometry,
       sizes: this.geometry.sizes,
-      leadership,
       committer: this.committer,
       operations: new Operations({ committer: this.committer, leadership, log }),
       compactor: this.compactor,
       roster: this.roster,
       rollCall: this.rollCall,
-      patience: options.patience,
       locks: this.locks,
       hooks: () => this.services,
       datasets: new Datasets(this.locks),
-      timing,
-      operationHost: options.operationHost,
-      onCompany: options.onCompany,
-      servesDatasets: options.servesDatasets,
-      onLeases: options.onLeases,
-      heapBytes: options.heapBytes,
-      knock: options.knock,
-      enlarge: options.enlarge,
-      sessions,
-      clock,
-      stillness: options.stillness,
-      random: options.random,
-      log,
-      onFatal,
     };
     this.objects = new Objects({ ...common, nodeSweep: () => this.membership.fencing.sweeping });
     const context: ServiceContext = { ...common, objects: this.objects };
@@ -206,7 +188,7 @@ export class ServerParts {
 
   #makeLocks(): LockServerDriver {
     const { leadership, clock, log, heapBytes } = this.#options;
-    return createLockServer({
+    return new LockServerDriver({
       term: leadership.term,
       heapBytes,
       commandInvalidate: Command.invalidate,

@@ -4,25 +4,21 @@
  * A long-lived server prepares term slots in the background. Short-lived servers, such as commands that make one write, skip this work
  * until half of the bank is used. From then on, each prepares one batch before it leaves.
  */
-import type { BlockDevice, Cancel, Clock, Logger } from "@holdfast/environment";
-import { isRunningShort, type Leadership, type QuorumRegion, TermKeeper } from "@holdfast/quorum/internal";
-import type { Committer } from "../commits/committer.ts";
+import type { Cancel } from "@holdfast/environment";
+import { isRunningShort, type QuorumRegion, TermKeeper } from "@holdfast/quorum/internal";
 import { NoSpaceError } from "@holdfast/volume";
 import { possibleWriters } from "../membership/unconfirmed.ts";
 import { termSpace } from "./term-space.ts";
+import type { CoreContext } from "../core-context.ts";
 
 /** Options of {@link TermSupply}. */
-export interface TermSupplyOptions {
+export interface TermSupplyOptions extends Pick<
+  CoreContext,
+  "leadership" | "committer" | "device" | "clock" | "onFatal" | "log"
+> {
   readonly region: QuorumRegion;
   /** The member that serves. */
   readonly rid: bigint;
-  readonly leadership: Leadership;
-  readonly committer: Committer;
-  readonly device: BlockDevice;
-  readonly clock: Clock;
-  /** Ends the reign after a write to the slots has failed, since that write may still land at any time. */
-  readonly onFatal: (error: unknown) => void;
-  readonly log: Logger;
 }
 
 /** A server starts the work in the background after this many milliseconds. */

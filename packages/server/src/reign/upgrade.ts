@@ -12,7 +12,6 @@
 import { type BlockDevice, blockOffset, type Logger } from "@holdfast/environment";
 import { firstLimits, type Leadership, type QuorumRegion } from "@holdfast/quorum/internal";
 import {
-  FIRST_FORMAT_VERSION,
   FORMAT_VERSION,
   type MemberProcess,
   RELEASE,
@@ -54,7 +53,7 @@ export async function upgradeVolume(options: UpgradeOptions): Promise<void> {
     const [recorded = 0n, least] = [committer.committed.tokenEpoch, tokenEpochOfTerm(leadership.term)];
     trees.amend({ tokenEpoch: recorded > least ? recorded : least });
     // Later formats have limits already, and their terms may be laps ahead.
-    if (formatVersion === FIRST_FORMAT_VERSION) leadership.limit(firstLimits(region, leadership.term));
+    if (formatVersion === 1) leadership.limit(firstLimits(region, leadership.term));
     return true;
   });
   if (!isUpgraded) return;

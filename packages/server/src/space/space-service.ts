@@ -3,7 +3,7 @@
  *
  * A request is answered after the commit that holds its effect.
  */
-import { MEMBER_GRANT_BLOCKS_MAX } from "@holdfast/alloc-extent";
+import { MEMBER_GRANT_BLOCKS_MAX, restOf } from "@holdfast/alloc-extent/internal";
 import { defer } from "@holdfast/environment/internal";
 import { JOURNAL_HALF_BLOCKS_MAX, JOURNAL_HALF_BLOCKS_MIN } from "@holdfast/item-store/internal";
 import type { Leadership } from "@holdfast/quorum";
@@ -27,7 +27,6 @@ import type { SpaceWait } from "../manifest/reclaiming.ts";
 import { RefusedError } from "../refusals.ts";
 import type { Handler, Service } from "../service.ts";
 import { withSpace } from "./with-space.ts";
-import { restOf } from "@holdfast/alloc-extent/internal";
 
 /**
  * Most extents of a member whose neighbourhood is searched for free blocks. The search matters only on small volumes, where members have

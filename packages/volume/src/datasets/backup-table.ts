@@ -1,6 +1,5 @@
 /* What the datasets tree records of a continuous backup (docs/internals/formats/continuous-backup.md). */
-import { utf8 } from "@holdfast/environment";
-import { encodeJson } from "@holdfast/environment/internal";
+import { encodeJson, utf8 } from "@holdfast/environment/internal";
 import { temporarySnapshotName } from "@holdfast/item-store/internal";
 import { type ObjectHead, utf8Text } from "@holdfast/object-store/internal";
 import {

@@ -19,7 +19,7 @@
  */
 import { JournalRegion } from "@holdfast/item-store";
 import { copyBytes, hexId, HoldfastError, utf8 } from "@holdfast/environment/internal";
-import type { BTree } from "@holdfast/btree";
+import type { BTree, TreeEntry } from "@holdfast/btree";
 import { flag, type StructCodec, struct, text, u32, u64 } from "@holdfast/wire-format/internal";
 import { NAME_BYTES_MAX } from "../protocol.ts";
 import { ProcessRecord } from "../process-record.ts";
@@ -86,6 +86,8 @@ export class NotGrantedError extends HoldfastError<
   }
 }
 
+type Decoder<V> = Pick<StructCodec<V>, "decode">;
+
 const RECORD = 0;
 const GRANT = 1;
 const RESULT = 2;
@@ -114,9 +116,8 @@ export class MemberRecords {
   }
 
   /** The record of a member; undefined if `rid` is not a member. */
-  async get(rid: bigint): Promise<MemberRecord | undefined> {
-    const value = await this.#tree.get(encodeMemberKey(rid, RECORD));
-    return value === undefined ? undefined : MemberRecord.decode(value);
+  get(rid: bigint): Promise<MemberRecord | undefined> {
+    return this.#read(rid, RECORD, MemberRecord);
   }
 
   /** The record of a member that is not being evicted; undefined if there is none. */
@@ -131,13 +132,8 @@ export class MemberRecords {
   }
 
   /** Every member with its record, by rid; only the first `countMax` of them if there are more. */
-  async list(countMax: number = Infinity): Promise<ReadonlyMap<bigint, MemberRecord>> {
-    const members = new Map<bigint, MemberRecord>();
-    for await (const { key, value } of this.#tree.scan()) {
-      if (key[8] === RECORD) members.set(wordAt(key, 0), MemberRecord.decode(value));
-      if (members.size === countMax) break;
-    }
-    return members;
+  list(countMax: number = Infinity): Promise<ReadonlyMap<bigint, MemberRecord>> {
+    return this.#all(RECORD, MemberRecord, countMax);
   }
 
   /** Records the timeouts of a member. */
@@ -146,12 +142,8 @@ export class MemberRecords {
   }
 
   /** The timeouts of the members, by rid. A member that joined under an earlier format has none. */
-  async times(): Promise<ReadonlyMap<bigint, MemberTimes>> {
-    const times = new Map<bigint, MemberTimes>();
-    for await (const { key, value } of this.#tree.scan()) {
-      if (key[8] === TIMES) times.set(wordAt(key, 0), MemberTimes.decode(value));
-    }
-    return times;
+  times(): Promise<ReadonlyMap<bigint, MemberTimes>> {
+    return this.#all(TIMES, MemberTimes);
   }
 
   /** Records the machine id of a member's host. */
@@ -161,8 +153,7 @@ export class MemberRecords {
 
   /** The machine id of the host of a member or an owner; empty if none is recorded. */
   async machineId(rid: bigint): Promise<string> {
-    const value = await this.#tree.get(encodeMemberKey(rid, MACHINE));
-    return value === undefined ? "" : utf8.decode(value);
+    return (await this.#read(rid, MACHINE, utf8)) ?? "";
   }
 
   /** Records the tag that a fence must cut off to stop the writes of a member or an owner. */
@@ -172,8 +163,7 @@ export class MemberRecords {
 
   /** The fence tag of a member or an owner; empty if none is recorded. */
   async fenceTag(rid: bigint): Promise<string> {
-    const value = await this.#tree.get(encodeMemberKey(rid, FENCE_TAG));
-    return value === undefined ? "" : utf8.decode(value);
+    return (await this.#read(rid, FENCE_TAG, utf8)) ?? "";
   }
 
   /** Records the highest format version that a member accepts. */
@@ -183,11 +173,8 @@ export class MemberRecords {
 
   /** The members and owners that do not accept this format version. */
   async olderThan(formatVersion: number): Promise<readonly bigint[]> {
-    const rids: bigint[] = [];
-    for await (const { key, value } of this.#tree.scan())
-      if (key[8] === FORMAT && MemberFormat.decode(value).formatVersion < formatVersion)
-        rids.push(wordAt(key, 0));
-    return rids;
+    const formats = await this.#all(FORMAT, MemberFormat);
+    return [...formats].filter(([, format]) => format.formatVersion < formatVersion).map(([rid]) => rid);
   }
 
   /** Notes that a member is away and has no lease. */
@@ -209,9 +196,8 @@ export class MemberRecords {
   }
 
   /** The record of an owner of quarantined blocks. */
-  async owner(rid: bigint): Promise<OwnerRecord | undefined> {
-    const value = await this.#tree.get(encodeMemberKey(rid, OWNER));
-    return value === undefined ? undefined : OwnerRecord.decode(value);
+  owner(rid: bigint): Promise<OwnerRecord | undefined> {
+    return this.#read(rid, OWNER, OwnerRecord);
   }
 
   /** Writes the record of an owner. */
@@ -226,18 +212,13 @@ export class MemberRecords {
   }
 
   /** Every owner that is known, by rid. */
-  async owners(): Promise<ReadonlyMap<bigint, OwnerRecord>> {
-    const owners = new Map<bigint, OwnerRecord>();
-    for await (const { key, value } of this.#tree.scan()) {
-      if (key[8] === OWNER) owners.set(wordAt(key, 0), OwnerRecord.decode(value));
-    }
-    return owners;
+  owners(): Promise<ReadonlyMap<bigint, OwnerRecord>> {
+    return this.#all(OWNER, OwnerRecord);
   }
 
   /** The lease of a process on named locks. */
-  async lease(rid: bigint): Promise<LeaseRecord | undefined> {
-    const value = await this.#tree.get(encodeMemberKey(rid, LEASE));
-    return value === undefined ? undefined : LeaseRecord.decode(value);
+  lease(rid: bigint): Promise<LeaseRecord | undefined> {
+    return this.#read(rid, LEASE, LeaseRecord);
   }
 
   /** Records a lease. */
@@ -251,12 +232,8 @@ export class MemberRecords {
   }
 
   /** Every lease, by rid. */
-  async leases(): Promise<ReadonlyMap<bigint, LeaseRecord>> {
-    const leases = new Map<bigint, LeaseRecord>();
-    for await (const { key, value } of this.#tree.scan()) {
-      if (key[8] === LEASE) leases.set(wordAt(key, 0), LeaseRecord.decode(value));
-    }
-    return leases;
+  leases(): Promise<ReadonlyMap<bigint, LeaseRecord>> {
+    return this.#all(LEASE, LeaseRecord);
   }
 
   /** Notes that a member wants a receipt if it is evicted. */
@@ -270,9 +247,8 @@ export class MemberRecords {
   }
 
   /** The receipt of an evicted member. */
-  async receipt(rid: bigint): Promise<ReceiptRecord | undefined> {
-    const value = await this.#tree.get(encodeMemberKey(rid, RECEIPT));
-    return value === undefined ? undefined : ReceiptRecord.decode(value);
+  receipt(rid: bigint): Promise<ReceiptRecord | undefined> {
+    return this.#read(rid, RECEIPT, ReceiptRecord);
   }
 
   /** Records a receipt. */
@@ -288,27 +264,14 @@ export class MemberRecords {
   }
 
   /** Every receipt, by rid. */
-  async receipts(): Promise<ReadonlyMap<bigint, ReceiptRecord>> {
-    const receipts = new Map<bigint, ReceiptRecord>();
-    for await (const { key, value } of this.#tree.scan()) {
-      if (key[8] === RECEIPT) receipts.set(wordAt(key, 0), ReceiptRecord.decode(value));
-    }
-    return receipts;
+  receipts(): Promise<ReadonlyMap<bigint, ReceiptRecord>> {
+    return this.#all(RECEIPT, ReceiptRecord);
   }
 
   /** The extents a member holds. */
   async grants(rid: bigint): Promise<readonly StoredExtent[]> {
-    const extents: StoredExtent[] = [];
-    for await (const { key, value } of this.#tree.scan({
-      from: encodeMemberKey(rid, GRANT, 0n),
-      to: encodeMemberKey(rid, GRANT, LAST_WORD),
-    })) {
-      extents.push({
-        start: wordAt(key, 9),
-        lengthBlocks: new DataView(value.buffer, value.byteOffset).getUint32(0, true),
-      });
-    }
-    return extents;
+    const range = { from: encodeMemberKey(rid, GRANT, 0n), to: encodeMemberKey(rid, GRANT, LAST_WORD) };
+    return await Array.fromAsync(this.#tree.scan(range), grantOf);
   }
 
   /** Notes that a member may write to an extent. */
@@ -360,6 +323,21 @@ export class MemberRecords {
     this.#removalsCount += 1;
   }
 
+  async #read<V>(rid: bigint, kind: number, codec: Decoder<V>): Promise<V | undefined> {
+    const value = await this.#tree.get(encodeMemberKey(rid, kind));
+    return value && codec.decode(value);
+  }
+
+  /** The entries of one kind, by rid. */
+  async #all<V>(kind: number, codec: Decoder<V>, countMax = Infinity): Promise<ReadonlyMap<bigint, V>> {
+    const found = new Map<bigint, V>();
+    for await (const { key, value } of this.#tree.scan()) {
+      if (key[8] === kind) found.set(wordAt(key, 0), codec.decode(value));
+      if (found.size === countMax) break;
+    }
+    return found;
+  }
+
   async #forgetHost(rid: bigint): Promise<void> {
     await this.#tree.delete(encodeMemberKey(rid, MACHINE));
     await this.#tree.delete(encodeMemberKey(rid, FENCE_TAG));
@@ -385,12 +363,7 @@ export class MemberRecords {
       to: encodeMemberKey(rid, GRANT, start),
       reverse: true,
     };
-    for await (const { key, value } of this.#tree.scan(range)) {
-      return {
-        start: wordAt(key, 9),
-        lengthBlocks: new DataView(value.buffer, value.byteOffset).getUint32(0, true),
-      };
-    }
+    for await (const entry of this.#tree.scan(range)) return grantOf(entry);
     return undefined;
   }
 
@@ -410,6 +383,11 @@ function encodeMemberKey(rid: bigint, kind: number, word?: bigint): Uint8Array {
   view.setUint8(8, kind);
   if (word !== undefined) view.setBigUint64(9, word);
   return key;
+}
+
+function grantOf({ key, value }: TreeEntry): StoredExtent {
+  const lengthBlocks = new DataView(value.buffer, value.byteOffset).getUint32(0, true);
+  return { start: wordAt(key, 9), lengthBlocks };
 }
 
 function wordAt(key: Uint8Array, offset: number): bigint {

@@ -8,8 +8,7 @@ import {
   type KeyedRecord,
   RecordReader,
 } from "@holdfast/collection";
-import { utf8 } from "@holdfast/environment";
-import { messageOf } from "@holdfast/environment/internal";
+import { messageOf, utf8 } from "@holdfast/environment/internal";
 import type { Entry } from "@holdfast/item-store";
 import { NotFoundError, parseLimit, UsageError } from "@holdfast/text";
 import { STRUCTURED, temporalOf } from "@holdfast/values";

@@ -1,5 +1,6 @@
 /* Reads information about processes from `/proc` (proc(5)). */
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
+import { unlessThrown } from "@holdfast/environment/internal";
 
 /** A process that runs. */
 export interface LiveProcess {
@@ -9,7 +10,7 @@ export interface LiveProcess {
 }
 
 /** The process has ended, belongs to another user, or lacks the descriptor. */
-const HIDDEN: ReadonlySet<unknown> = new Set(["ENOENT", "ESRCH", "EACCES", "EPERM"]);
+const HIDDEN: readonly string[] = ["ENOENT", "ESRCH", "EACCES", "EPERM"];
 
 /** False without `/proc`, or with that of another namespace, whose numbers would lead to other processes. */
 export function hasProcessTable(): boolean {
@@ -47,10 +48,5 @@ export function hasVariable(pid: number, entry: string): boolean {
 
 /** Undefined if `/proc` hides or lacks the file. */
 export function unlessHidden<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof Error && "code" in error && HIDDEN.has(error.code)) return undefined;
-    throw error;
-  }
+  return unlessThrown(read, ...HIDDEN);
 }

@@ -1,7 +1,7 @@
 /* `holdfast backup` with the address of a continuous backup. The command offers itself as a sender; the server may choose another process. */
 import { ContinuousBackup } from "@holdfast/backup";
 import { LocationError, openGrowing } from "@holdfast/database";
-import { hasCode, signalWithin, unlessAborted } from "@holdfast/environment/internal";
+import { signalWithin, unlessAborted, unlessError } from "@holdfast/environment/internal";
 import { BackupError } from "@holdfast/member";
 import { isUnfinishedCopy, locationOf } from "@holdfast/monitoring";
 import { formatDuration } from "@holdfast/text";
@@ -166,11 +166,10 @@ async function prepare(
  * not: the sender logs it, and tries again.
  */
 async function sendFirst(lasting: LastingVolume, signal: AbortSignal): Promise<void> {
-  try {
-    await lasting.repeat((volume) => flushBackup(volume, "all", signal), signal);
-  } catch (error) {
-    if (!hasCode(error, "ERR_HOLDFAST_BACKUP_UNAVAILABLE")) throw error;
-  }
+  await unlessError(
+    lasting.repeat((volume) => flushBackup(volume, "all", signal), signal),
+    "ERR_HOLDFAST_BACKUP_UNAVAILABLE",
+  );
 }
 
 async function sendRest(lasting: LastingVolume, { waitMs }: SendCommand): Promise<void> {

@@ -8,6 +8,7 @@ import {
   modeText,
   pathOperand,
   suggestedCommand,
+  unlessError,
 } from "@holdfast/environment/internal";
 import { type BackupInfo, NoRestError } from "@holdfast/member";
 import { locationOf } from "@holdfast/monitoring";
@@ -194,11 +195,8 @@ async function emptyVolumeAt(
   { isJson }: ProgressStyle,
   signal: AbortSignal,
 ): Promise<RestoreVolumeOptions | undefined> {
-  const found = await superOf(url).catch((error: unknown) => {
-    // The target has no readable volume. If it holds anything else, the formatting that follows refuses it.
-    if (error instanceof VolumeError || error instanceof DeviceError) return undefined;
-    throw error;
-  });
+  // The target may have no readable volume. If it holds anything else, the formatting that follows refuses it.
+  const found = await unlessError(superOf(url), VolumeError, DeviceError);
   if (found === undefined) return undefined;
   // A volume in the format of an earlier release is read without joining it. Joining would upgrade the format, although
   // the restore may then refuse to use the volume.
@@ -230,12 +228,7 @@ async function unseenUseOf(url: string): Promise<string | undefined> {
 }
 
 async function readUnlessServed(url: string, signal: AbortSignal): Promise<Volume | undefined> {
-  try {
-    return await openVolume(url, { readOnly: true, signal });
-  } catch (error) {
-    if (error instanceof NoRestError) return undefined;
-    throw error;
-  }
+  return await unlessError(openVolume(url, { readOnly: true, signal }), NoRestError);
 }
 
 async function useOf(volume: Volume, signal: AbortSignal): Promise<string | undefined> {

@@ -13,7 +13,7 @@ import {
 } from "@holdfast/environment/internal";
 import { openNewestCommit } from "@holdfast/member/internal";
 import { isMemberAddress } from "@holdfast/remote";
-import type { SuperBlock } from "@holdfast/volume";
+import { FORMAT_VERSION, type SuperBlock, VolumeError } from "@holdfast/volume/internal";
 import {
   CommandAccess,
   isAbandoned,
@@ -31,7 +31,6 @@ import {
   type VolumeCaller,
   type VolumePort,
 } from "@holdfast/volume-node";
-import { FORMAT_VERSION, VolumeError } from "@holdfast/volume/internal";
 import type { RemoteCaller } from "../clients/remote-caller.ts";
 import { withEnding } from "../ending.ts";
 import { UnavailableError } from "../exit-codes.ts";

@@ -1,38 +1,23 @@
 /* The fencing service: collects evidence that members are dead, from their processes and from operators, and has their blocks released. */
 import { NO_QUARANTINE } from "@holdfast/alloc-extent/internal";
-import type { Clock, FenceAgent, Logger, MemberSockets, Processes } from "@holdfast/environment";
-import type { ProcessRecord, Evidence } from "@holdfast/volume";
-import type { Committer } from "../../commits/committer.ts";
+import type { Evidence } from "@holdfast/volume";
 import type { Roster } from "../roster.ts";
 import type { VolumeTrees } from "../../commits/volume-trees.ts";
-import { Fencing } from "./fencing.ts";
+import { Fencing, type FencingOptions } from "./fencing.ts";
 import { OperatorFencing } from "./operator-fencing.ts";
 import { QuarantineAlarm } from "./quarantine-alarm.ts";
 import { SelfRelease } from "./self-release.ts";
 
 /** Options of {@link FencingService}. */
-export interface FencingServiceOptions {
-  /** The server's own member: its rid, display name and process. */
+export interface FencingServiceOptions extends Omit<FencingOptions, "onUnconfirmed"> {
   readonly own: bigint;
-  readonly name: string;
-  readonly process: ProcessRecord;
-  readonly processes: Processes | undefined;
-  readonly agent: FenceAgent | undefined;
-  readonly sockets: MemberSockets | undefined;
-  readonly clock: Clock;
-  readonly committer: Committer;
   readonly roster: Pick<Roster, "isConnected" | "condemn"> & Partial<Pick<Roster, "isAwaited">>;
   /** Begins to remove a member that has ended, unless that is under way. By default the roster condemns it. */
   readonly remove?: (rid: bigint) => void;
   /** Evicts a member whose process an operator has declared ended, without the wait for its lease. */
   readonly removeEnded?: (rid: bigint) => void;
-  /** Called after each attempt to release a former member's blocks. */
-  readonly onLooked: () => void;
   /** True if a member's eviction cannot end for now. */
   readonly isStalled?: (rid: bigint) => boolean;
-  /** Called when background work fails. */
-  readonly onFatal: (error: unknown) => void;
-  readonly log: Logger;
 }
 
 /** Fencing at one server. */
@@ -49,16 +34,9 @@ export class FencingService {
   readonly #opened: PromiseWithResolvers<void> = Promise.withResolvers();
 
   constructor(options: FencingServiceOptions) {
-    const { own, committer, roster, isStalled, removeEnded, log } = options;
+    const { roster, log } = options;
     this.#fencing = new Fencing({ ...options, onUnconfirmed: () => this.#reviewAlarm() });
-    this.#operator = new OperatorFencing({
-      own,
-      committer,
-      fencing: this.#fencing,
-      roster,
-      isStalled,
-      removeEnded,
-    });
+    this.#operator = new OperatorFencing({ ...options, fencing: this.#fencing });
     // Avoid an unhandled rejection when the reign ends and nothing awaits this promise.
     this.#opened.promise.catch(() => {});
     const { remove = (rid: bigint): void => void roster.condemn(rid) } = options;

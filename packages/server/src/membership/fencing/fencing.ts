@@ -12,56 +12,48 @@
 import {
   defer,
   doublingPause,
-  type Clock,
   type Fence,
   type FenceAgent,
   type FenceAnswer,
   type FenceTarget,
   hexId,
-  type Logger,
   type MemberSockets,
   Mutex,
-  type Processes,
 } from "@holdfast/environment/internal";
 import {
   canJudge,
   type DrainNotice,
   isProvenGone,
-  type ProcessRecord,
   type Evidence,
   type EvidenceKind,
   type OwnerRecord,
   wallTime,
 } from "@holdfast/volume/internal";
-import type { Committer } from "../../commits/committer.ts";
 import { Deadlines } from "../deadlines.ts";
 import { hasGrowingTree, NOBODY, type VolumeTrees } from "../../commits/volume-trees.ts";
 import { type HostMatesOptions, lookAtHost } from "./host-mates.ts";
 import { livesHere } from "./lives-here.ts";
 import { packNodes } from "./node-packing.ts";
 import { type ReleaseStep, releaseSome } from "./release.ts";
+import type { CoreContext } from "../../core-context.ts";
 
 /** Options of {@link Fencing}. */
-export interface FencingOptions {
+export interface FencingOptions extends Pick<
+  CoreContext,
+  "process" | "processes" | "clock" | "committer" | "onFatal" | "log"
+> {
   /** The server's own member. */
   readonly own?: bigint;
   /** Display name of the server's own member. */
   readonly name: string;
-  readonly process: ProcessRecord;
-  readonly processes: Processes | undefined;
   readonly agent: FenceAgent | undefined;
   readonly sockets: MemberSockets | undefined;
-  readonly clock: Clock;
-  readonly committer: Committer;
   /** Tells which members are alive. Without a roster, only the server counts as alive. */
   readonly roster?: NonNullable<HostMatesOptions["roster"]>;
   /** Called after each attempt to release an owner's blocks, or nodes of the objects tree. */
   readonly onLooked: () => void;
   /** Called when no evidence was found of an owner's death, unless its process lives on this host. */
   readonly onUnconfirmed?: () => void;
-  /** Called when background work fails. */
-  readonly onFatal: (error: unknown) => void;
-  readonly log: Logger;
 }
 
 /** First pause before a search for evidence is repeated. */
