@@ -2,7 +2,7 @@
  * The installed command: runs the script that has this file's name, with the loader and the scripts of the library.
  *
  * Node.js takes longer to parse all of a code file than a short command takes to run. So only the scripts in use are unpacked, and
- * their texts are cached beside the bytecode.
+ * their texts are cached beside the bytecode. The files are read at the start, because a deploy may replace them before a script is used.
  */
 import { CODE_FILE, LOADER, type Script } from "./code.ts";
 import { cacheBeside, runCommand } from "./loader.ts";
@@ -37,24 +37,26 @@ runCommand({ scripts }, `${path.basename(__filename, ".cjs")}.js`, {
 function addScripts(folder: string): void {
   const file = path.join(folder, CODE_FILE);
   const { size, mtimeMs } = fs.statSync(file);
+  const bytes = fs.readFileSync(file);
   let packed: ReadonlyMap<string, PackedScript> | undefined;
   const cached = (name: string, unpack: (all: ReadonlyMap<string, PackedScript>) => string): string => {
-    const make = (): string => unpack((packed ??= packedScripts(file)));
+    const make = (): string => unpack((packed ??= packedScripts(bytes)));
     return cache?.text(name, `${size} ${mtimeMs}`, make) ?? make();
   };
   const index = cached(path.basename(folder), (all) =>
     JSON.stringify(Array.from(all, ([name, { lineOffset }]) => [name, lineOffset])),
   );
   for (const [name, lineOffset] of JSON.parse(index) as [string, number][]) {
-    const get = (): Script => ({ file, lineOffset, source: cached(name, (all) => sourceOf(all.get(name))) });
+    const unpack = (all: ReadonlyMap<string, PackedScript>): string =>
+      vm.runInThisContext(String(all.get(name)?.literal));
+    const get = (): Script => ({ file, lineOffset, source: cached(name, unpack) });
     // A new worker thread gets a copy of the enumerable scripts. It needs those of the library but not those of the
     // command, so only the former are enumerable.
     Object.defineProperty(scripts, name, { get, enumerable: folder === library });
   }
 }
 
-function packedScripts(file: string): ReadonlyMap<string, PackedScript> {
-  const bytes = fs.readFileSync(file);
+function packedScripts(bytes: Buffer): ReadonlyMap<string, PackedScript> {
   const packed = new Map<string, PackedScript>();
   for (let mark = bytes.indexOf(MARK); mark >= 0;) {
     const next = bytes.indexOf(MARK, mark + 1);
@@ -67,10 +69,4 @@ function packedScripts(file: string): ReadonlyMap<string, PackedScript> {
     mark = next;
   }
   return packed;
-}
-
-function sourceOf(script: PackedScript | undefined): string {
-  if (script === undefined)
-    throw new Error("another release was installed over this command: start it again");
-  return vm.runInThisContext(script.literal.toString());
 }

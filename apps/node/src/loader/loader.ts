@@ -3,6 +3,8 @@
  *
  * This file may end up in a user's bundle, in either module format. So it uses no `require`, `__filename` or `import.meta`, and needs no
  * file. A framework may put it into several bundles of one process. They share one instance of the library, and so one membership.
+ *
+ * The text of each script is in memory from the start, but a script runs only when one of its exports is first read.
  */
 import type { Worker, WorkerOptions } from "node:worker_threads";
 import { Bytecode, COMMAND_ROLE, PROGRAM_ROLE } from "./bytecode.ts";
@@ -15,6 +17,11 @@ const vm = process.getBuiltinModule("node:vm");
 
 /** Modules that are loaded at first use. Each takes long to load, and most programs use none, although the chunks import them. */
 const DEFERRED = /^(?:node:(?:child_process|dgram|dns|stream\/consumers|tls)|croner|https-proxy-agent)/;
+
+/** As in `engines`, which npm does not enforce. An older Node.js would fail in the middle of an `open`. */
+const OLDEST_NODE = [26, 1] as const;
+
+const IS_NODE = !("bun" in process.versions || "deno" in process.versions);
 
 const THREAD_DATA = "holdfast.thread";
 
@@ -33,6 +40,10 @@ interface Peer {
 
 interface Module {
   readonly exports: object;
+}
+
+interface LateModule extends Module {
+  state: "waiting" | "running" | "run";
 }
 
 /** The code and the libraries that the file of each entry point imports, and passes to the loader. */
@@ -101,8 +112,7 @@ export function cacheBeside(file: string, role: string): Bytecode | undefined {
 }
 
 function isInstalled(file: string): boolean {
-  const isNode = !("bun" in process.versions || "deno" in process.versions);
-  return isNode && path.basename(file) === LOADER && fs.existsSync(path.join(file, "..", CODE_FILE));
+  return IS_NODE && path.basename(file) === LOADER && fs.existsSync(path.join(file, "..", CODE_FILE));
 }
 
 class Library {
@@ -114,32 +124,55 @@ class Library {
   readonly #codeFile: string;
   /** True if the library runs in a `vm` context with globals of its own, as under test runners such as Jest. */
   readonly #isSandboxed: boolean = vm.runInThisContext("Object") !== Object;
-  readonly #modules = new Map<string, Module>();
+  readonly #imported: Parts["imported"];
+  readonly #modules = new Map<string, LateModule>();
   readonly #adapters = new Map<string, Map<unknown, Module>>();
 
   constructor(code: Code, { file, role, imported = {}, importInstalled }: Host) {
+    const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
+    if (IS_NODE && (major - OLDEST_NODE[0] || minor - OLDEST_NODE[1]) < 0)
+      throw new Error(
+        `Holdfast needs Node.js ${OLDEST_NODE.join(".")} or later, and this is ${process.versions.node}`,
+      );
     this.#code = code;
     this.#file = file;
     this.#importInstalled = importInstalled;
-    for (const [name, exports] of Object.entries(imported)) this.#modules.set(name, { exports });
+    this.#imported = imported;
     this.#codeFile = isInstalled(file) ? path.join(file, "..", LIBRARY_CODE) : `holdfast/${CODE_FILE}`;
     this.bytecode = cacheBeside(file, role);
   }
 
   /** The exports of a script, of a module of Node.js, or of an installed package. */
-  require(specifier: string): object {
-    const name = specifier.replace(/^\.\//, "");
-    const known = this.#modules.get(name);
-    if (known !== undefined) return known.exports;
+  require(name: string): object {
     if (!Object.hasOwn(this.#code.scripts, name))
       return (
+        this.#imported[name] ??
         process.getBuiltinModule(name) ??
         process.getBuiltinModule("node:module").createRequire(this.#file)(name)
       );
-    // Scripts may require one another in a circle.
-    const module = { exports: {} };
-    this.#modules.set(name, module);
-    return this.#run(name, module).exports;
+    const module = this.#moduleOf(name);
+    if (module.state === "running")
+      throw new Error(`the script ${name} is read before it has run to its end`);
+    if (module.state === "run") return module.exports;
+    module.state = "running";
+    try {
+      Object.setPrototypeOf(this.#run(name, module).exports, Object.prototype);
+      module.state = "run";
+    } finally {
+      // After an overflow of the stack, the next use tries again.
+      if (module.state === "running") module.state = "waiting";
+    }
+    return module.exports;
+  }
+
+  /** Until a script has run, its exports inherit from a proxy that runs it. Then they are a plain object, which costs nothing. */
+  #moduleOf(name: string): LateModule {
+    return this.#modules.getOrInsertComputed(name, () => ({
+      state: "waiting",
+      exports: Object.create(
+        new Proxy({}, { get: (_, key): unknown => Reflect.get(this.require(name), key) }),
+      ),
+    }));
   }
 
   /** Loads an adapter. An adapter extends the classes of its peer package, so it is run once for each copy of that package. */
@@ -155,6 +188,7 @@ class Library {
   #run(name: string, module: Module, peer?: Peer): Module {
     const requireOther = (specifier: string): object => {
       if (specifier === peer?.name) return peer.exports;
+      if (specifier.startsWith("./")) return this.#moduleOf(specifier.slice(2)).exports;
       if (!DEFERRED.test(specifier)) return this.require(specifier);
       return new Proxy({}, { get: (_, key): unknown => Reflect.get(this.require(specifier), key) });
     };

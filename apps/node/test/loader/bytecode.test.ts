@@ -24,16 +24,15 @@ const PROGRAM = `${SPY}
     console.log(await db.get("ada"), taken.every(Boolean), await db.get(1).catch(({ message }) => message));
   });`;
 
-/** Runs a second process until the server's thread is older than the delay of saving. That process prints how many scripts it has saved. */
+/** Runs a second process until the server's thread is older than the delay of saving. That process prints how many first scripts it has saved. */
 const TWO_PROCESSES = `
   const second = \`
-    const { prototype } = require("node:vm").Script;
-    const { createCachedData } = Object.getPrototypeOf(prototype);
+    const fs = require("node:fs");
+    const { writeFileSync } = fs;
     let savedCount = 0;
-    prototype.createCachedData = function () {
-      const data = createCachedData.call(this);
-      if (!data.includes("bytecodeWitness")) savedCount += 1;
-      return data;
+    fs.writeFileSync = (file, ...rest) => {
+      if (/bytecode-/.test(file) && !/-late[.]/.test(file)) savedCount += 1;
+      return writeFileSync(file, ...rest);
     };
     require("holdfast").open("../data").then((db) => process.stdin.resume().on("end", () => db.close().then(() => console.log(savedCount))));\`;
   let child;

@@ -91,3 +91,65 @@ test("the code of the backup is compiled only for its option, and the SDK is not
 
   expect(said).toBe("false false\nERR_HOLDFAST_BACKUP_REFUSED\ntrue true\nfalse\n");
 });
+
+/** Collects the names of the scripts that run. */
+const SPY = `
+  const vm = require("node:vm");
+  const code = require(require("node:path").join(require.resolve("holdfast"), "../_code.js"));
+  const names = new Map(Object.entries(code.scripts).map(([name, { source }]) => [source, name]));
+  const ran = [];
+  vm.Script = new Proxy(vm.Script, { construct: (Script, given) => (ran.push(names.get(given[0])), new Script(...given)) });`;
+
+// If one of the next two tests fails after a change of the start, run `npm run first-modules`.
+test("a first write runs about half of the code, and a handler's code runs at its first use", async () => {
+  const said = await run(`${SPY}
+    const { open, createStatusHandler } = require("holdfast");
+    const db = await open(folder);
+    await db.put("ada", 1815);
+    const size = (some) => some.reduce((sum, name) => sum + (code.scripts[name]?.source.length ?? 0), 0);
+    const hasHttp = () => ran.some((name) => name?.startsWith("_http"));
+    console.log(size(ran) < 0.55 * size([...names.values()]), hasHttp());
+    console.log(typeof createStatusHandler(db), hasHttp(), createStatusHandler.name);
+    await db.close();`);
+
+  expect(said).toBe("true false\nfunction true createStatusHandler\n");
+});
+
+// A late script may read any first one while it runs, so the reverse would be a circle.
+test("no first script needs a late one in order to run", async () => {
+  const said = await run(`${SPY}
+    require("holdfast");
+    const library = globalThis[Symbol.for("holdfast." + code.build)];
+    const first = [...names.values()].filter((name) => /^_[\\w-]+(?<!-late)\\.[\\w-]+\\.js$/.test(name));
+    for (const name of first.filter((name) => !/^_(adapters|level)/.test(name))) library.require(name);
+    console.log(first.length > 20, ran.filter((name) => name?.includes("-late")));`);
+
+  expect(said).toBe("true []\n");
+});
+
+test("a feature can be used first after a deploy has deleted the package", async () => {
+  const said = await run(`
+    const fs = require("node:fs");
+    const installed = require("node:path").dirname(require.resolve("holdfast/package.json"));
+    const copy = folder + "-package";
+    fs.cpSync(installed + "/dist", copy + "/dist", { recursive: true, filter: (path) => !/bytecode-|man$|\\.d\\.ts$/.test(path) });
+    fs.symlinkSync(installed + "/node_modules", copy + "/node_modules");
+    const { open } = require(copy + "/dist/commonjs/index.js");
+    fs.rmSync(copy, { recursive: true });
+    const db = await open(folder);
+    const users = await db.collection("users", { indexes: { year: { fields: ["year"] } } });
+    await users.put("ada", { year: 1815 });
+    await (await db.queue("mails")).add("ada");
+    console.log(await users.count({ where: { year: 1815 } }));
+    await db.close();`);
+
+  expect(said).toBe("1\n");
+});
+
+test.each(["24.16.0", "26.0.9"])("Node.js %s is refused before a database is touched", async (version) => {
+  const said = await run(`
+    Object.defineProperty(process.versions, "node", { value: "${version}" });
+    await import("holdfast").catch(({ message }) => console.log(message));`);
+
+  expect(said).toBe(`Holdfast needs Node.js 26.1 or later, and this is ${version}\n`);
+});

@@ -7,6 +7,7 @@ import { ROOT } from "../workspace.ts";
 import { billOfMaterials, bundledLibraries, licencesOf } from "./bundled-libraries.ts";
 import { AS_SCRIPT, BUNDLED, IMPORTED, ownChunks, scriptsOf, wholeOf } from "./chunks.ts";
 import { codeFile, entryFile, requiredCode } from "./entry-files.ts";
+import { type Placement, recordedPlacement } from "./first-modules.ts";
 import { type Layout, LOADER_FOLDER, readLayout } from "./layout.ts";
 
 /**
@@ -20,9 +21,10 @@ export async function writePackageCode(
   dist: string,
   programs: Readonly<Record<string, string>> = {},
   plugins: readonly Plugin[] = [],
+  place: Placement = recordedPlacement(),
 ): Promise<string> {
   const commands = { holdfast: join(ROOT, "apps/node/dist/main.js"), ...programs };
-  const { library, command } = await ownChunks(commands, plugins);
+  const { library, command } = await ownChunks(commands, plugins, place);
   const layout = await readLayout();
   const libraryFiles = await writeLibrary(dist, library, layout);
   const commandFiles = command.flatMap(({ moduleIds }) => moduleIds);

@@ -4,9 +4,17 @@
  * The code is not minified and keeps its names, so stack traces stay readable. Code that several inputs share is in chunks.
  */
 import { join } from "node:path";
-import { build, type BuildOptions, type OutputChunk, type OutputOptions, type Plugin } from "rolldown";
+import {
+  build,
+  type BuildOptions,
+  type CodeSplittingGroup,
+  type OutputChunk,
+  type OutputOptions,
+  type Plugin,
+} from "rolldown";
 import { ENTRIES } from "../entries.ts";
 import { readManifest, ROOT } from "../workspace.ts";
+import { moduleOf, type Placement } from "./first-modules.ts";
 
 /** These become scripts of their own. `https-proxy-agent` is CommonJS that requires modules of Node.js, which fails in esbuild's ES modules. */
 export const BUNDLED: readonly string[] = ["https-proxy-agent"];
@@ -38,6 +46,11 @@ const INSTALLED = /[\\/]node_modules[\\/]/;
 const CONSTANT = /^(?:const (?=\S+ = )|(?:async )?function\*? |var (?=\S+ = class\b))([\w$]+)/gm;
 const EXPORT_GETTER =
   /^Object\.defineProperty\(exports, "([\w$]+)", \{\s+enumerable: true,\s+get: function\(\) \{\s+return ([\w$]+);\s+\}\s+\}\);/gm;
+
+/** The variable for a late script, whose name the bundler lengthens by all entries that reach it. */
+const LATE_ALIAS = /\b(require_\w+?_late)[\w$]*/g;
+const PASSED_ON = /^exports\.(\w+) = (require_[\w$]+\.([\w$]+));$/gm;
+const FUNCTION = /^(?:async )?function\*? ([\w$]+)/gm;
 
 /** A script has no URL, so the loader starts its threads. */
 const threadsThroughLoader: Plugin = {
@@ -73,6 +86,7 @@ const importsThroughCommand: Plugin = {
 export async function ownChunks(
   commands: Readonly<Record<string, string>>,
   plugins: readonly Plugin[],
+  place: Placement,
 ): Promise<Record<"library" | "command", readonly OutputChunk[]>> {
   const inputs = Object.entries(LIBRARY_INPUTS).map(([name, path]) => [name, join(ROOT, `${path}.js`)]);
   const { dependencies, peerDependencies } = readManifest(".");
@@ -81,9 +95,14 @@ export async function ownChunks(
     input: { ...Object.fromEntries(inputs), ...commands },
     plugins: [threadsThroughLoader, importsThroughCommand, ...plugins],
     external: [...BUNDLED, ...installed.map((name) => new RegExp(`^${name}(?:/|$)`))],
-    // This pass gives up with a warning, because the command imports all of `@holdfast/records` both early and late.
+    // This pass gives up with a warning, because the command imports `@holdfast/replication-jobs` both early and late.
     experimental: { chunkOptimization: { avoidRedundantChunkLoads: false } },
-    output: { ...AS_SCRIPT, chunkFileNames: "_[name]-[hash].js" },
+    preserveEntrySignatures: "allow-extension",
+    output: {
+      ...AS_SCRIPT,
+      chunkFileNames: ({ name }) => `_${name.split("~")[0]}.[hash].js`,
+      codeSplitting: { includeDependenciesRecursively: false, groups: groupsOf(place) },
+    },
   });
   const library = reachedFrom(LIBRARY_INPUTS, chunks);
   for (const { name, code, moduleIds } of library) {
@@ -100,6 +119,22 @@ export async function ownChunks(
   return { library: [...library], command: chunks.filter((chunk) => !library.has(chunk)) };
 }
 
+/** The other modules of a package are split by the entries that reach them, so that a command runs no more than it needs. */
+function groupsOf(place: Placement): CodeSplittingGroup[] {
+  return [
+    { debugName: "placed", name: by(place), priority: 1 },
+    { debugName: "late", name: by((module) => `${module.split("/")[0]}-late`), entriesAware: true },
+  ];
+}
+
+function by(choose: Placement): (file: string) => string | undefined {
+  return (file) => {
+    const module = moduleOf(file);
+    // The script of an adapter must contain all that extends its peer package.
+    return module === undefined || /^(?:adapters|level)\//.test(module) ? undefined : choose(module);
+  };
+}
+
 function reachedFrom(inputs: object, chunks: readonly OutputChunk[]): ReadonlySet<OutputChunk> {
   const byName = new Map(chunks.map((chunk) => [chunk.fileName, chunk]));
   // The set grows during the loop.
@@ -110,17 +145,33 @@ function reachedFrom(inputs: object, chunks: readonly OutputChunk[]): ReadonlySe
   return reached;
 }
 
-/** The code of chunks by their file names. Constants are exported as values, because the bundler's getters cost a call at each use. */
+/**
+ * The code of chunks by their file names. Constants are exported as values, because the bundler's getters cost a call at each use.
+ * The main entry reads a function only when it is called, because reading it runs its script.
+ */
 export function scriptsOf(chunks: readonly OutputChunk[]): Map<string, string> {
+  const functions = new Set(chunks.flatMap(({ code }) => namesIn(code, FUNCTION)));
+  const late = (line: string, name: string, path: string, local: string): string =>
+    functions.has(local)
+      ? `exports.${name} = function ${name}(...given) { return ${path}(...given); };`
+      : line;
   return new Map(
     chunks.map(({ fileName, code }) => {
-      const constants = new Set(Array.from(code.matchAll(CONSTANT), ([, name]) => name));
-      const direct = code.replaceAll(EXPORT_GETTER, (getter, name: string, local: string) =>
-        constants.has(local) ? `exports.${name} = ${local};` : getter,
-      );
-      return [fileName, direct.replace(/^#!.*/, "")];
+      const constants = new Set(namesIn(code, CONSTANT));
+      const aliases = new Map<string, string>();
+      const direct = code
+        .replaceAll(LATE_ALIAS, (long, short: string) => aliases.getOrInsert(long, short + aliases.size))
+        .replace(/^#!.*/, "")
+        .replaceAll(EXPORT_GETTER, (getter, name: string, local: string) =>
+          constants.has(local) ? `exports.${name} = ${local};` : getter,
+        );
+      return [fileName, fileName === "index.js" ? direct.replaceAll(PASSED_ON, late) : direct];
     }),
   );
+}
+
+function namesIn(code: string, declaration: RegExp): readonly string[] {
+  return Array.from(code.matchAll(declaration), ([, name = ""]) => name);
 }
 
 /** A module with all that it imports. */

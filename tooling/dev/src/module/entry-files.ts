@@ -43,7 +43,8 @@ export function codeFile(
     build.update(source);
     // V8 reads a template literal half as fast.
     const literal = source.replaceAll(/['\\]/g, "\\$&").replaceAll("\r", "\\r").replaceAll("\n", "\\n\\\n");
-    lines.push(`"${name}": { lineOffset: ${lineOffset}, source: '${literal}' },`);
+    // A getter keeps the text of a script that never runs out of the heap.
+    lines.push(`"${name}": { lineOffset: ${lineOffset}, get source() { return '${literal}'; } },`);
     lineOffset += source.split("\n").length;
   }
   // Minifiers keep a comment that begins like this.
