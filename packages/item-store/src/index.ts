@@ -136,12 +136,12 @@ export {
 } from "./ports/served-messages.ts";
 export { FLUSH_FAILURES_MAX, SHORTAGE_PATIENCE } from "./flushing/shortage.ts";
 export { TableCursor } from "./memtable/table-cursor.ts";
-export type { TransactionCursor } from "./transactions/range-cursor.ts";
-export { TRANSACTION_ATTEMPTS_MAX } from "./transactions/run-transaction.ts";
 export {
   type LivingTransaction,
   type Transaction,
+  TRANSACTION_ATTEMPTS_MAX,
   TRANSACTION_READS_MAX,
+  type TransactionCursor,
 } from "./transactions/transaction.ts";
 export { datasetRange, userKey, userKeyBytes } from "./keys/user-key.ts";
 export { type Codec, DecodingError, type Encoding } from "./values/codecs.ts";

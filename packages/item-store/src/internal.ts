@@ -56,15 +56,12 @@ export * from "./ports/served-messages.ts";
 export { keysOfSpan, placeOfLock } from "./ports/span-names.ts";
 export { FollowReply, FollowRequest, LookReply, LookRequest } from "./ports/follow-messages.ts";
 export type { FollowPorts } from "./ports/follow-ports.ts";
-export { partHas } from "./routing/parts.ts";
-export { partLockName, partOfLock } from "./ports/part-names.ts";
+export { partHas, partLockName, partOfLock } from "./ports/part-names.ts";
 export { SLOT_RANGE, SLOTS_PER_MEMBER } from "./ports/outcome-slots.ts";
 export { OPEN_SEGMENTS_MAX, ReadCacheBudget, type ReadCacheLimits } from "./caching/read-cache-budget.ts";
 export { CACHE_BYTES_MIN, ReadCachePool } from "./caching/read-cache-pool.ts";
 export * from "./flushing/shortage.ts";
 export { TableCursor, type TableRows } from "./memtable/table-cursor.ts";
-export type { TransactionCursor } from "./transactions/range-cursor.ts";
-export { TRANSACTION_ATTEMPTS_MAX } from "./transactions/run-transaction.ts";
 export * from "./transactions/transaction.ts";
 export * from "./keys/user-key.ts";
 export { type SegmentTarget, TABLE_SEGMENTS_MAX, writeSegments } from "./flushing/write-segments.ts";
@@ -134,7 +131,7 @@ export type {
   TextItem,
   TextReads,
 } from "./ports/procedure.ts";
-export type { Waker } from "./routing/wakes.ts";
+export type { Waker } from "./handles/wakes.ts";
 export * from "./ports/lane-frames.ts";
 export * from "./handles/lane-writes.ts";
 export type { Counted } from "./transactions/counter-steps.ts";

@@ -84,7 +84,7 @@ export const OUTCOME_MUTATIONS: readonly Mutation[] = [
     omission: "a scan goes on in a new moment under the next member",
     edits: [
       {
-        file: "packages/item-store/src/scans/scan.ts",
+        file: "packages/item-store/src/scans/paged-scan.ts",
         text: "scan.readView === undefined",
         replacement: "true",
       },

@@ -16,7 +16,7 @@ export const SCAN_MUTATIONS: readonly Mutation[] = [
     omission: "a scan takes its locks one after the other, and a moment under each",
     edits: [
       {
-        file: `${SCANS}/scan.ts`,
+        file: `${SCANS}/paged-scan.ts`,
         text: "const { items, walk, release } = await (scan.readView === undefined",
         replacement: `const { first, last } = runOf(scan.range);
           if (last > first && limit === Infinity) {
@@ -83,7 +83,7 @@ export const SCAN_MUTATIONS: readonly Mutation[] = [
     omission: "a scan goes on in a later moment after its segments have lost their space",
     edits: [
       {
-        file: `${SCANS}/scan.ts`,
+        file: `${SCANS}/paged-scan.ts`,
         text: "if (walk !== undefined) yield* walk.pages(missing, pageItemsMax);",
         replacement: `let left = rest(scan.range, items.at(-1)?.key, scan.isReverse);
           try {

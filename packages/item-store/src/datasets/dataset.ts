@@ -5,7 +5,7 @@ import type { DatasetPort } from "../handles/dataset-port.ts";
 import { scanOptionsOf } from "../handles/scan-options.ts";
 import { TransactionPort } from "../handles/transaction-port.ts";
 import { userValueOf } from "../lifetimes/stored-value.ts";
-import type { TransactionCursor } from "../transactions/range-cursor.ts";
+import type { TransactionCursor } from "../transactions/transaction.ts";
 import type { TransactionPart } from "../types/item-types.ts";
 import type { Bytes, Entry, ScanOptions } from "../types/items.ts";
 import type { Durability } from "../types/operation.ts";

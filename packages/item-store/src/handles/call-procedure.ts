@@ -7,7 +7,7 @@ import type { DatasetPort } from "./dataset-port.ts";
 import { ConflictError } from "../errors/store-errors.ts";
 import { SHIPPED_BYTES_MAX } from "../ports/served-messages.ts";
 import type { Procedure, ProcedureItems, TextItem, TextRange, TextReads } from "../ports/procedure.ts";
-import type { Waker } from "../routing/wakes.ts";
+import type { Waker } from "./wakes.ts";
 import { runAttempts, type TransactionAttempt, TransactionPort } from "./transaction-port.ts";
 import { putOptionsOf } from "../lifetimes/lifetime-arguments.ts";
 import { scanOptionsOf } from "./scan-options.ts";

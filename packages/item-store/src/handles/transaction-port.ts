@@ -25,8 +25,7 @@ import { storedEntryOf, storedValueOf, userValueOf } from "../lifetimes/stored-v
 import { AttemptWeight } from "../metering/pending-calls.ts";
 import type { EnclosedCall } from "../ports/procedure.ts";
 import { countOf, sumOf } from "../transactions/counter-steps.ts";
-import type { TransactionCursor } from "../transactions/range-cursor.ts";
-import type { TrustingTransaction } from "../transactions/transaction.ts";
+import type { TransactionCursor, TrustingTransaction } from "../transactions/transaction.ts";
 import type { Bytes, Entry, ItemRangeOptions, ScanItem, ScanOptions } from "../types/items.ts";
 import type { ItemLifetime, PutOptions, WriteOptions } from "../types/lifetimes.ts";
 import { farTooLarge } from "../writing/write-size.ts";

@@ -12,7 +12,8 @@
  * The bounds are not in the name, so they may lie anywhere in long keys.
  */
 import { LockRange } from "@holdfast/lock-protocol";
-import { KEY_BYTES, type Key, type KeyRange } from "@holdfast/wire-format/internal";
+import { compareBytes, KEY_BYTES, type Key, type KeyRange } from "@holdfast/wire-format/internal";
+import type { RangePart } from "./served-messages.ts";
 import { LOCK_PREFIX_BYTES, lockRangeOf } from "../keys/lock-ranges.ts";
 import { SERVED_ZONE } from "./outcome-slots.ts";
 
@@ -39,4 +40,9 @@ export function partOfLock({
   if (start[0] !== SERVED_ZONE || start[1] !== PART_MARK) return undefined;
   const split = new DataView(start.buffer, start.byteOffset).getBigUint64(SPLIT_OFFSET);
   return { whole: lockRangeOf(start.subarray(PREFIX_OFFSET)), split };
+}
+
+/** True if a key of the part's range lies in the part. */
+export function partHas({ from, before }: RangePart, key: Key): boolean {
+  return compareBytes(from, key) <= 0 && (before === undefined || compareBytes(key, before) < 0);
 }

@@ -1,14 +1,9 @@
 /* The parts of split ranges that this member holds (D21 to D24). */
 import { type LockMode, LockRange } from "@holdfast/lock-protocol";
-import { compareBytes, type Key, type KeyRange, rangeHas } from "@holdfast/wire-format/internal";
+import { type Key, type KeyRange, rangeHas } from "@holdfast/wire-format/internal";
 import type { ItemStoreLockHold, ItemStoreLocks, ItemStoreServer } from "../ports/item-store-ports.ts";
 import type { RangePart } from "../ports/served-messages.ts";
-import { partOfLock } from "../ports/part-names.ts";
-
-/** True if a key of the part's range lies in the part. */
-export function partHas({ from, before }: RangePart, key: Key): boolean {
-  return compareBytes(from, key) <= 0 && (before === undefined || compareBytes(key, before) < 0);
-}
+import { partHas, partOfLock } from "../ports/part-names.ts";
 
 /** The parts that one member holds, at most one of each range. */
 export class OwnParts {

@@ -11,6 +11,8 @@ import type { HeldLocks } from "../ports/item-store-ports.ts";
 import type { Census } from "../types/lifetimes.ts";
 import { type CachedRange, runOf } from "../keys/lock-ranges.ts";
 import { releaseAll } from "../writing/submit.ts";
+import type { Follower } from "../following/follower.ts";
+import type { Locking } from "../routing/spans.ts";
 import type { Following, Sight } from "../following/following.ts";
 import { ReadView, type ReadViewSources } from "./read-view.ts";
 
@@ -22,6 +24,13 @@ const ATTEMPTS_MAX = 3;
 
 const NO_WANTS: ReadonlyMap<CachedRange, LockMode> = new Map();
 const NO_LOCKS: HeldLocks = new Map();
+
+/** The dependencies for capturing a read view, under locks or from the feed. */
+export interface CaptureSources extends ReadViewSources {
+  readonly follower: Follower;
+  /** Takes the locks of ranges that are read, or none if one of them is served. */
+  lockUnlessServed(call: Locking): Promise<HeldLocks | undefined>;
+}
 
 /** The ranges and the options of a read from the feed. */
 export interface FollowedRead {
@@ -37,7 +46,7 @@ export interface FollowedRead {
  * undefined if the capture fails.
  */
 export function followedReadView(
-  sources: ReadViewSources,
+  sources: CaptureSources,
   read: FollowedRead,
 ): Promise<ReadView | undefined> | undefined {
   const { follower, ranges } = sources;
@@ -68,7 +77,7 @@ export function followedReadView(
 
 /** A read view of `keys`, which lie in one followed lock range or dataset, if the feed can be read synchronously. It has passed the check of the lease. */
 export function tryFollowedReadView(
-  sources: ReadViewSources,
+  sources: CaptureSources,
   lock: CachedRange,
   keys: KeyRange,
 ): ReadView | undefined {
@@ -82,7 +91,7 @@ export function tryFollowedReadView(
 
 /** Captures the read view directly after the feed was read to its end. */
 function readViewAt(
-  sources: ReadViewSources,
+  sources: CaptureSources,
   { following, followed, hasOthers, read }: Subject,
   { nowMs }: Sight,
   census: Census | undefined,
@@ -106,10 +115,10 @@ interface Subject {
 }
 
 class Capture {
-  readonly #sources: ReadViewSources;
+  readonly #sources: CaptureSources;
   readonly #subject: Subject;
 
-  constructor(sources: ReadViewSources, subject: Subject) {
+  constructor(sources: CaptureSources, subject: Subject) {
     this.#sources = sources;
     this.#subject = subject;
   }

@@ -6,8 +6,8 @@
 import { type Cancel, defer } from "@holdfast/environment/internal";
 import type { KeyRange } from "@holdfast/wire-format";
 import { StaleRetry } from "../reading/reads.ts";
-import { followedReadView } from "./followed-read-view.ts";
-import { ReadView, type ReadViewSources } from "./read-view.ts";
+import { type CaptureSources, followedReadView } from "./followed-read-view.ts";
+import { ReadView } from "./read-view.ts";
 
 /**
  * The number of retries when compaction removes a segment before the server could protect it. After that, the read
@@ -17,13 +17,13 @@ const UNSPARED_READ_VIEWS_MAX = 8;
 
 /** Captures read views for one read, until one of them is usable. */
 export class ReadViewTaker {
-  readonly #sources: ReadViewSources;
+  readonly #sources: CaptureSources;
   readonly #signal: AbortSignal | undefined;
   #retry: StaleRetry | undefined;
   #needsCensus = false;
   #unsparedCount = 0;
 
-  constructor(sources: ReadViewSources, signal: AbortSignal | undefined) {
+  constructor(sources: CaptureSources, signal: AbortSignal | undefined) {
     this.#sources = sources;
     this.#signal = signal;
   }

@@ -12,11 +12,10 @@ import {
 } from "@holdfast/segment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { ManifestRefresh } from "../flushing/manifest-refresh.ts";
-import type { Follower } from "../following/follower.ts";
 import type { ItemTable, ReadViewTable } from "../memtable/item-table.ts";
 import type { CommitDeadlines } from "../lifetimes/deadlines.ts";
 import type { Lifetimes } from "../lifetimes/lifetimes.ts";
-import type { HeldLocks, ItemStoreManifestView, StorePorts } from "../ports/item-store-ports.ts";
+import type { ItemStoreManifestView, StorePorts } from "../ports/item-store-ports.ts";
 import type { Census } from "../types/lifetimes.ts";
 import type { LockRanges } from "../keys/lock-ranges.ts";
 import type { Memtables } from "../flushing/memtables.ts";
@@ -25,7 +24,6 @@ import type { DeletedStretches, ReadViewRows } from "./deleted-stretches.ts";
 import type { ScanPace } from "./scan-pace.ts";
 import type { ScanValues } from "../reading/page.ts";
 import type { SegmentLookup } from "../reading/segment-lookup.ts";
-import type { Locking } from "../routing/spans.ts";
 import type { SparedSegments } from "./spared-segments.ts";
 
 /** The dependencies for capturing and reading a {@link ReadView}. */
@@ -41,9 +39,6 @@ export interface ReadViewSources {
   readonly lifetimes: Lifetimes;
   readonly deadlines: CommitDeadlines;
   readonly spared: SparedSegments;
-  readonly follower: Follower;
-  /** Takes the locks of ranges that are read, or none if one of them is served. */
-  lockUnlessServed(call: Locking): Promise<HeldLocks | undefined>;
   /** False if this store has never written an ephemeral item. */
   hasOwnedRows(): boolean;
   /** Throws if the store has ended or the call is cancelled. */

@@ -3,7 +3,7 @@ import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { Publisher } from "../following/publisher.ts";
 import type { ScanItem } from "../types/items.ts";
 import type { Lookup } from "../caching/read-cache.ts";
-import type { ScanSources } from "../scans/scan.ts";
+import type { ScanSources } from "../scans/paged-scan.ts";
 import type { RoundSources } from "./rounds.ts";
 
 /** The dependencies of an executor. */

@@ -28,7 +28,7 @@ import { isSameValue, readAtOneMoment } from "../reading/one-moment.ts";
 import { ProcedureExecutor } from "./procedure-executor.ts";
 import { Sleepers } from "./sleepers.ts";
 import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
-import { firstPage } from "../scans/scan.ts";
+import { firstPage } from "../scans/paged-scan.ts";
 import { holdAt, spansOf } from "../transactions/range-reads.ts";
 import { acquireAll, checkedSizeBytes, releaseAll, tryAcquireAll, want } from "../writing/submit.ts";
 import { incremented } from "../transactions/counter-steps.ts";

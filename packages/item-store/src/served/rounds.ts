@@ -21,7 +21,7 @@ import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
 import { isShortOfSpace } from "../flushing/shortage.ts";
 import { submit } from "../writing/submit.ts";
 import { findChanged } from "../transactions/range-reads.ts";
-import type { TransactionSources } from "../transactions/transaction.ts";
+import type { TransactionSources } from "../transactions/sources.ts";
 import { findWritten, type Watcher } from "../transactions/conflicts.ts";
 import { SHIPPED_BYTES_MAX } from "../ports/served-messages.ts";
 import type { RoundPace } from "./round-pace.ts";

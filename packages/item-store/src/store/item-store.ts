@@ -23,7 +23,8 @@ import { checkKey, copyRange, type Key, type KeyRange } from "@holdfast/wire-for
 import { isSmallVolume } from "../caching/read-cache-budget.ts";
 import type { HeldLocks, ItemStoreManifestView, StorePorts } from "../ports/item-store-ports.ts";
 import type { LaneCall, LaneVerdict } from "../ports/lane-frames.ts";
-import { type ReadViewReader, takeReadViewReader } from "../transactions/read-view-reader.ts";
+import type { LivingTransaction, ReadViewReader, TrustingTransaction } from "../transactions/transaction.ts";
+import { takeReadViewReader } from "../transactions/read-view-reader.ts";
 import { checkStoreOptions, guardedTransaction, ownScanOptions } from "./arguments.ts";
 import { datasetOfGate } from "../keys/dataset-locks.ts";
 import { copyOf } from "../handles/dataset-port.ts";
@@ -41,19 +42,17 @@ import type { DatasetKeys } from "../keys/user-key.ts";
 import type { ScanItem } from "../types/items.ts";
 import { Past } from "../past/past.ts";
 import { PastItems } from "../past/past-items.ts";
-import { Wakes } from "../routing/wakes.ts";
+import { Wakes } from "../handles/wakes.ts";
 import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
 import type { Receipt } from "../ports/receipt.ts";
-import { type Scan, type ScanOptions, scanPages, stepwisePages } from "../scans/scan.ts";
-import { type ScanAttempt, type ShortScan, tryShortScan } from "../scans/short-scan.ts";
+import type { Scan, ScanOptions } from "../scans/scan.ts";
+import { scanPages, stepwisePages } from "../scans/paged-scan.ts";
+import type { ScanAttempt, ShortScan } from "../scans/short-scan.ts";
+import { tryShortScan } from "../scans/try-short-scan.ts";
 import type { ProcedureCall } from "../ports/served-messages.ts";
 import { acquireAll, checkedSizeBytes, submit, want } from "../writing/submit.ts";
 import { runTransaction } from "../transactions/run-transaction.ts";
-import type {
-  LivingTransaction,
-  TransactionSources,
-  TrustingTransaction,
-} from "../transactions/transaction.ts";
+import type { TransactionSources } from "../transactions/sources.ts";
 import { LogReader } from "../watch/log-reader.ts";
 import { ownOperations } from "../handles/own-operations.ts";
 import type { LiveItemStore } from "../handles/stores.ts";

@@ -16,19 +16,20 @@ import { type AttemptWeight, WEIGHTS } from "../metering/pending-calls.ts";
 import type { PastRead } from "../reading/one-moment.ts";
 import type { ScanItem } from "../types/items.ts";
 import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
-import { scanPages } from "../scans/scan.ts";
+import { scanPages } from "../scans/paged-scan.ts";
 import { inSameReadView, Walk } from "../scans/walk.ts";
 import type { Watcher } from "./conflicts.ts";
 import { keyName } from "../keys/key-names.ts";
 import { checkStoredLength } from "../keys/value-limit.ts";
 import type { LastingReadView } from "./lasting-read-view.ts";
-import { RangeCursor, type TransactionCursor } from "./range-cursor.ts";
+import { RangeCursor } from "./range-cursor.ts";
 import {
   TRANSACTION_READS_MAX,
+  type TransactionCursor,
   type TransactionScan,
-  type TransactionSources,
   type TrustingTransaction,
 } from "./transaction.ts";
+import type { TransactionSources } from "./sources.ts";
 import { WriteSet } from "./write-set.ts";
 
 /** Further reads of one attempt wait for their turn, because a read takes three times the heap while it runs. */

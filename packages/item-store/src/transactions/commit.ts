@@ -35,7 +35,7 @@ import { checkedSizeBytes, releaseAll, submit, want } from "../writing/submit.ts
 import { keyName, rangeName } from "../keys/key-names.ts";
 import type { Body, Given } from "./body.ts";
 import { findChanged, holdAt, readAt, spansOf } from "./range-reads.ts";
-import type { TransactionSources } from "./transaction.ts";
+import type { TransactionSources } from "./sources.ts";
 
 /** The state that a failed attempt passes to the next one. */
 export interface Found extends Given {

@@ -9,7 +9,7 @@ import { ReadViewTaker } from "../scans/read-view-taker.ts";
 import type { ReadView } from "../scans/read-view.ts";
 import { releaseAll } from "../writing/submit.ts";
 import type { LockRangeSet } from "./lock-range-set.ts";
-import type { TransactionSources } from "./transaction.ts";
+import type { TransactionSources } from "./sources.ts";
 
 /** A read view whose segments are protected from reuse until `release` is called. */
 export interface LastingReadView {

@@ -12,15 +12,7 @@ import { SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX } from "../reading/page.ts";
 import type { ScanItem } from "../types/items.ts";
 import { passed } from "../keys/key-ranges.ts";
 import { ItemsHash } from "./range-reads.ts";
-
-/** Reads a range in a transaction, a page at a time. One call at a time. */
-export interface TransactionCursor<T> {
-  /** Returns the next page, which is empty at the end and must not be modified. All items of the previous page then count as consumed. */
-  read(): Promise<readonly T[]>;
-  /** Records that the transaction's body has consumed the first `count` items of the current page. */
-  take(count: number): void;
-  close(): Promise<void>;
-}
+import type { TransactionCursor } from "./transaction.ts";
 
 /** The range, the sources and the callbacks of a {@link RangeCursor}. */
 export interface RangeCursorOptions {

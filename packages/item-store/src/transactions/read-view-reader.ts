@@ -1,19 +1,12 @@
 /* Runs any number of read-only transaction bodies on one read view. None of them needs a validation (W11). */
-import { type Cancel, defer } from "@holdfast/environment/internal";
+import { defer } from "@holdfast/environment/internal";
 import type { KeyRange } from "@holdfast/wire-format";
-import type { ReadView } from "../scans/read-view.ts";
 import { Body } from "./body.ts";
 import { NOTHING_FOUND } from "./commit.ts";
 import { takeLastingReadView } from "./lasting-read-view.ts";
 import { LockRangeSet } from "./lock-range-set.ts";
-import type { TrustingTransaction, TransactionSources } from "./transaction.ts";
-
-/** A read view of a range of keys. The bodies must not read outside that range. */
-export interface ReadViewReader {
-  readonly readView: ReadView;
-  readonly read: <R>(run: (transaction: TrustingTransaction) => Promise<R>) => Promise<R>;
-  readonly release: Cancel;
-}
+import type { ReadViewReader } from "./transaction.ts";
+import type { TransactionSources } from "./sources.ts";
 
 /** Captures the present state of `range`, which lies within one dataset. */
 export async function takeReadViewReader(

@@ -16,11 +16,9 @@ import { TransactionCommit, type Found, NOTHING_FOUND } from "./commit.ts";
 import { type LastingReadView, takeLastingReadView } from "./lasting-read-view.ts";
 import { LockRangeSet } from "./lock-range-set.ts";
 import { LookAhead } from "./look-ahead.ts";
-import type { TrustingTransaction, TransactionSources } from "./transaction.ts";
+import { TRANSACTION_ATTEMPTS_MAX, type TrustingTransaction } from "./transaction.ts";
+import type { TransactionSources } from "./sources.ts";
 import { KEPT_MS_MAX } from "../ports/served-messages.ts";
-
-/** Attempts before a transaction gives up. */
-export const TRANSACTION_ATTEMPTS_MAX = 32;
 
 /** Attempts without a pause between them; most conflicts are over by then. */
 const EAGER_ATTEMPTS = 3;

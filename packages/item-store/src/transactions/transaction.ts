@@ -1,17 +1,14 @@
-/* The interfaces of a store's transaction, and its dependencies. */
-import type { MaybePromise } from "@holdfast/environment/internal";
+/* The interfaces of a store's transaction. */
+import type { Cancel, MaybePromise } from "@holdfast/environment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { Durability, Operation } from "../types/operation.ts";
-import type { GroupCommit } from "../writing/group-commit.ts";
 import type { ScanItem } from "../types/items.ts";
 import type { AttemptWeight } from "../metering/pending-calls.ts";
-import type { Reads } from "../reading/reads.ts";
-import type { Scan, ScanSources } from "../scans/scan.ts";
-import type { Router } from "../routing/router.ts";
-import type { KeyReservations } from "./key-reservations.ts";
-import type { LogWriter } from "../watch/log-writer.ts";
-import type { Watches } from "./conflicts.ts";
-import type { TransactionCursor } from "./range-cursor.ts";
+import type { ReadView } from "../scans/read-view.ts";
+import type { Scan } from "../scans/scan.ts";
+
+/** Attempts before a transaction gives up. */
+export const TRANSACTION_ATTEMPTS_MAX = 32;
 
 /** The maximum number of keys and ranges that one transaction may read. */
 export const TRANSACTION_READS_MAX = 65_536;
@@ -64,15 +61,18 @@ export interface TransactionScan extends Pick<Scan, "isReverse" | "signal"> {
   readonly limit: number;
 }
 
-/** The dependencies of transactions. */
-export interface TransactionSources extends ScanSources {
-  readonly reads: Reads;
-  readonly commits: GroupCommit;
-  readonly watches: Watches;
-  readonly logs: LogWriter;
-  readonly reservations: KeyReservations;
-  readonly router: Router;
-  /** The maximum size of the items in one journal entry. */
-  readonly itemsBytesMax: () => number;
-  readonly valueBytesMax: () => number;
+/** Reads a range in a transaction, a page at a time. One call at a time. */
+export interface TransactionCursor<T> {
+  /** Returns the next page, which is empty at the end and must not be modified. All items of the previous page then count as consumed. */
+  read(): Promise<readonly T[]>;
+  /** Records that the transaction's body has consumed the first `count` items of the current page. */
+  take(count: number): void;
+  close(): Promise<void>;
+}
+
+/** A read view of a range of keys. The bodies must not read outside that range. */
+export interface ReadViewReader {
+  readonly readView: ReadView;
+  readonly read: <R>(run: (transaction: TrustingTransaction) => Promise<R>) => Promise<R>;
+  readonly release: Cancel;
 }
