@@ -1020,6 +1020,9 @@ importers:
       '@holdfast/replication':
         specifier: workspace:*
         version: link:../replication
+      '@holdfast/sharing':
+        specifier: workspace:*
+        version: link:../sharing
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig
@@ -1288,9 +1291,6 @@ importers:
       '@holdfast/memory-ports':
         specifier: workspace:*
         version: link:../../tooling/memory-ports
-      '@holdfast/mutants':
-        specifier: workspace:*
-        version: link:../../tooling/mutants
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig
@@ -1533,6 +1533,9 @@ importers:
       '@holdfast/server':
         specifier: workspace:*
         version: link:../server
+      '@holdfast/sharing':
+        specifier: workspace:*
+        version: link:../sharing
       '@holdfast/volume':
         specifier: workspace:*
         version: link:../volume
@@ -2155,6 +2158,50 @@ importers:
       '@holdfast/memory-ports':
         specifier: workspace:*
         version: link:../../tooling/memory-ports
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../../tooling/tsconfig
+      '@types/node':
+        specifier: 'catalog:'
+        version: 26.6.13
+      fast-check:
+        specifier: 'catalog:'
+        version: 5.0.1
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(@vitest/coverage-v8@5.1.2)(vite@8.4.6(@types/node@26.6.13)(jiti@2.7.0)(yaml@2.9.1))
+    publishDirectory: node_modules/.staged
+
+  packages/sharing:
+    dependencies:
+      '@holdfast/environment':
+        specifier: workspace:*
+        version: link:../environment
+      '@holdfast/item-store':
+        specifier: workspace:*
+        version: link:../item-store
+      '@holdfast/lock-protocol':
+        specifier: workspace:*
+        version: link:../lock-protocol
+      '@holdfast/segment':
+        specifier: workspace:*
+        version: link:../segment
+      '@holdfast/wire-format':
+        specifier: workspace:*
+        version: link:../wire-format
+    devDependencies:
+      '@holdfast/compaction':
+        specifier: workspace:*
+        version: link:../compaction
+      '@holdfast/memory-ports':
+        specifier: workspace:*
+        version: link:../../tooling/memory-ports
+      '@holdfast/mutants':
+        specifier: workspace:*
+        version: link:../../tooling/mutants
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig
@@ -2996,6 +3043,9 @@ importers:
       '@holdfast/server':
         specifier: workspace:^
         version: link:../../packages/server
+      '@holdfast/sharing':
+        specifier: workspace:^
+        version: link:../../packages/sharing
       '@holdfast/volume':
         specifier: workspace:^
         version: link:../../packages/volume

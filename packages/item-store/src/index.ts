@@ -58,8 +58,6 @@ export { FollowReply, FollowRequest, LookReply, LookRequest } from "./ports/foll
 export type { FollowPorts } from "./ports/follow-ports.ts";
 export { COMMIT_QUEUE_BYTES_MAX, GROUP_BYTES_MAX } from "./writing/group-commit.ts";
 export type { Durability, Operation } from "./types/operation.ts";
-export { ItemStore, type ItemStoreStats } from "./store/item-store.ts";
-export type { ItemStoreOptions } from "./store/item-store-options.ts";
 export { ItemTable } from "./memtable/item-table.ts";
 export { JOURNAL_ENTRY_BYTES_MAX } from "./journal/journal-format.ts";
 export { JOURNAL_HALF_BLOCKS_MIN } from "./journal/journal.ts";

@@ -3,7 +3,7 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { FIRST_KEY, LAST_KEY, compareBytes } from "@holdfast/wire-format/internal";
 import { ITEM_VALUE_BYTES_MAX, ItemTable, type TableCursor } from "../src/internal.ts";
-import { key } from "./world.ts";
+import { key } from "./keys.ts";
 
 const WHOLE = { start: FIRST_KEY, end: LAST_KEY };
 

@@ -16,7 +16,7 @@ import {
   replayJournal,
   visitItems,
 } from "../src/internal.ts";
-import { FSID, key } from "./world.ts";
+import { FSID, key } from "./keys.ts";
 
 const RID = 99n;
 const REGION = {

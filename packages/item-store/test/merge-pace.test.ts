@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { MergePace } from "../src/flushing/merge-pace.ts";
 import type { ItemStoreManifestView } from "../src/ports/item-store-ports.ts";
-import { WaitingClock } from "./waiting-clock.ts";
+import { WaitingClock } from "@holdfast/memory-ports";
 
 /** A member that learns the size of level 0 only when it asks the server. */
 function paceOf(sourcesAt: (nowMs: number) => number) {

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { lockRangeOf, ItemTable, LockRanges, ReadCache, UNKNOWN } from "../src/internal.ts";
-import { key, text } from "./world.ts";
+import { key, text } from "./keys.ts";
 
 function setUp(bytesMax = 1 << 20): { cache: ReadCache; ranges: LockRanges } {
   const cache = new ReadCache(bytesMax);

@@ -2,7 +2,7 @@ import { ManualClock, MemoryDevice } from "@holdfast/memory-ports";
 import { expect, test, vi } from "vitest";
 import { type Durability, itemSizeBytes, Journal, replayJournal, salvageJournal } from "../src/internal.ts";
 import { WriteBack } from "../src/writing/write-back.ts";
-import { FSID, key } from "./world.ts";
+import { FSID, key } from "./keys.ts";
 
 const region = { first: { start: 10n, lengthBlocks: 16 }, second: { start: 40n, lengthBlocks: 16 } };
 const DAMAGED = { code: "ERR_HOLDFAST_JOURNAL_DAMAGED" };

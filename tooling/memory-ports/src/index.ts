@@ -8,3 +8,4 @@ export * from "./memory-datasets.ts";
 export * from "./memory-device.ts";
 export * from "./sparse-device.ts";
 export * from "./test-processes.ts";
+export { WaitingClock } from "./waiting-clock.ts";

@@ -334,7 +334,7 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
     omission: "each read of a query looks at the feed",
     edits: [
       {
-        file: "packages/item-store/src/store/item-store.ts",
+        file: "packages/sharing/src/store/item-store.ts",
         text: "following.withOneLook(reads)",
         replacement: "reads()",
       },

@@ -2,7 +2,8 @@
 import type { Edit, Mutation } from "./mutation.ts";
 
 const STORE = "packages/item-store/src";
-const FOLLOWING = `${STORE}/following`;
+const SHARING = "packages/sharing/src";
+const FOLLOWING = `${SHARING}/following`;
 const PUBLISH = "if (this.#failure === undefined) this.#options.publish?.(group);";
 const NO_TEXT_LOOK: Edit = {
   file: `${FOLLOWING}/following.ts`,
@@ -74,7 +75,7 @@ export const FOLLOWING_MUTATIONS: readonly Mutation[] = [
     omission: "the server gives up a lock without telling its followers",
     edits: [
       {
-        file: `${STORE}/store/item-store.ts`,
+        file: `${SHARING}/store/item-store.ts`,
         text: "this.#parts.publisher.revoked(range);",
         replacement: "",
       },
@@ -84,7 +85,11 @@ export const FOLLOWING_MUTATIONS: readonly Mutation[] = [
     rule: "dataset-ends-with-span",
     omission: "the server lets another member write in a dataset that its followers read whole",
     edits: [
-      { file: `${STORE}/store/item-store.ts`, text: "this.#parts.publisher.revoked(lock);", replacement: "" },
+      {
+        file: `${SHARING}/store/item-store.ts`,
+        text: "this.#parts.publisher.revoked(lock);",
+        replacement: "",
+      },
     ],
   },
   {
@@ -101,7 +106,9 @@ export const FOLLOWING_MUTATIONS: readonly Mutation[] = [
   {
     rule: "report-ends-following",
     omission: "a member goes on following a server after it has reported to the next",
-    edits: [{ file: `${STORE}/store/item-store.ts`, text: "this.#parts.follower.stop();", replacement: "" }],
+    edits: [
+      { file: `${SHARING}/store/item-store.ts`, text: "this.#parts.follower.stop();", replacement: "" },
+    ],
   },
   {
     rule: "file-is-emptied",
@@ -153,7 +160,7 @@ export const FOLLOWING_MUTATIONS: readonly Mutation[] = [
     omission: "a moment has a write of its own member that came after the look",
     edits: [
       {
-        file: `${STORE}/scans/followed-read-view.ts`,
+        file: `${SHARING}/scans/followed-read-view.ts`,
         text: "return hasWritten ||",
         replacement: "return false ||",
       },

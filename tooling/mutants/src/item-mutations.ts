@@ -43,7 +43,7 @@ export const ITEM_MUTATIONS: readonly Mutation[] = [
     omission: "a value that is cached by its text outlasts the member's own write",
     edits: [
       {
-        file: "packages/item-store/src/store/item-store-parts.ts",
+        file: "packages/sharing/src/store/item-store-parts.ts",
         text: "if (cache.hasTexts) cache.forgetText(key, this.ranges.of(key), this.memtables.active);",
         replacement: "",
       },
@@ -54,7 +54,7 @@ export const ITEM_MUTATIONS: readonly Mutation[] = [
     omission: "a value that is cached by its text outlasts a write in the feed",
     edits: [
       {
-        file: "packages/item-store/src/following/overlay.ts",
+        file: "packages/sharing/src/following/overlay.ts",
         text: "this.#cache.hasTexts",
         replacement: "false",
       },

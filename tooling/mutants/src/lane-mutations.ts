@@ -1,9 +1,9 @@
 /* The safety rules of the lane (docs/internals/protocols/lane.md), and the change that breaks each. */
 import type { Mutation } from "./mutation.ts";
 
-const ROUND = "packages/item-store/src/served/lane-round.ts";
+const ROUND = "packages/sharing/src/served/lane-round.ts";
 const FRAMES = "packages/item-store/src/ports/lane-frames.ts";
-const SHIPPING = "packages/item-store/src/routing/shipping.ts";
+const SHIPPING = "packages/sharing/src/routing/shipping.ts";
 const LANES = "packages/server/src/operations/lanes.ts";
 const LINK = "packages/member/src/items/lane-link.ts";
 

@@ -62,7 +62,7 @@ export const OUTCOME_MUTATIONS: readonly Mutation[] = [
     omission: "a shipped write that the server has executed is made again",
     edits: [
       {
-        file: "packages/item-store/src/routing/shipping.ts",
+        file: "packages/sharing/src/routing/shipping.ts",
         text: "slots.get(request.slot)",
         replacement: "undefined",
       },
@@ -84,7 +84,7 @@ export const OUTCOME_MUTATIONS: readonly Mutation[] = [
     omission: "a scan goes on in a new moment under the next member",
     edits: [
       {
-        file: "packages/item-store/src/scans/paged-scan.ts",
+        file: "packages/sharing/src/scans/paged-scan.ts",
         text: "scan.readView === undefined",
         replacement: "true",
       },

@@ -2,8 +2,8 @@
 import type { Mutation } from "./mutation.ts";
 
 const QUEUE = "packages/job-queue/src";
-const STORE = "packages/item-store/src";
-const EXECUTOR = `${STORE}/served/procedure-executor.ts`;
+const SHARING = "packages/sharing/src";
+const EXECUTOR = `${SHARING}/served/procedure-executor.ts`;
 
 /** The mutations of queues. */
 export const QUEUE_MUTATIONS: readonly Mutation[] = [
@@ -29,19 +29,21 @@ export const QUEUE_MUTATIONS: readonly Mutation[] = [
     rule: "enclosed-in-commit",
     omission: "the server commits a transaction without the writes of its enclosed requests",
     edits: [
-      { file: `${STORE}/served/executor.ts`, text: "writes.concat(more.writes)", replacement: "writes" },
+      { file: `${SHARING}/served/executor.ts`, text: "writes.concat(more.writes)", replacement: "writes" },
     ],
   },
   {
     rule: "enclosed-validated",
     omission: "a round commits the writes of enclosed requests whatever has become of their reads",
-    edits: [{ file: `${STORE}/served/executor.ts`, text: "reads.concat(more.reads)", replacement: "reads" }],
+    edits: [
+      { file: `${SHARING}/served/executor.ts`, text: "reads.concat(more.reads)", replacement: "reads" },
+    ],
   },
   {
     rule: "enclosed-not-skipped",
     omission: "nothing stops a server that does not know enclosed requests",
     edits: [
-      { file: `${STORE}/routing/shipping.ts`, text: "enclosed?.[0] === undefined", replacement: "true" },
+      { file: `${SHARING}/routing/shipping.ts`, text: "enclosed?.[0] === undefined", replacement: "true" },
     ],
   },
   {
@@ -60,7 +62,7 @@ export const QUEUE_MUTATIONS: readonly Mutation[] = [
     omission: "the server wakes no member, whatever is written",
     edits: [
       {
-        file: `${STORE}/served/sleepers.ts`,
+        file: `${SHARING}/served/sleepers.ts`,
         text: "sleeper.woken.add(datasetOf(key));",
         replacement: "",
       },

@@ -1,6 +1,7 @@
 import type { Edit, Mutation } from "./mutation.ts";
 
 const SCANS = "packages/item-store/src/scans";
+const ROUTED = "packages/sharing/src/scans";
 const LOCK_SERVER = "packages/lock-server/src/lock-server.ts";
 
 const UNSPARED: Edit = {
@@ -16,7 +17,7 @@ export const SCAN_MUTATIONS: readonly Mutation[] = [
     omission: "a scan takes its locks one after the other, and a moment under each",
     edits: [
       {
-        file: `${SCANS}/paged-scan.ts`,
+        file: `${ROUTED}/paged-scan.ts`,
         text: "const { items, walk, release } = await (scan.readView === undefined",
         replacement: `const { first, last } = runOf(scan.range);
           if (last > first && limit === Infinity) {
@@ -49,7 +50,7 @@ export const SCAN_MUTATIONS: readonly Mutation[] = [
     omission: "a scan caches what it has captured under a span that is lost since",
     edits: [
       {
-        file: "packages/item-store/src/store/item-store.ts",
+        file: "packages/sharing/src/store/item-store.ts",
         text: "this.#parts.cache.refuseRunningReads();",
         replacement: "",
       },
@@ -75,7 +76,7 @@ export const SCAN_MUTATIONS: readonly Mutation[] = [
     rule: "long-scan-knows-owners",
     omission: "a scan of several pages takes every owner for alive",
     edits: [
-      { file: `${SCANS}/read-view-taker.ts`, text: "!readView.mayHaveOwners(range)", replacement: "true" },
+      { file: `${ROUTED}/read-view-taker.ts`, text: "!readView.mayHaveOwners(range)", replacement: "true" },
     ],
   },
   {
@@ -83,13 +84,13 @@ export const SCAN_MUTATIONS: readonly Mutation[] = [
     omission: "a scan goes on in a later moment after its segments have lost their space",
     edits: [
       {
-        file: `${SCANS}/paged-scan.ts`,
+        file: `${ROUTED}/paged-scan.ts`,
         text: "if (walk !== undefined) yield* walk.pages(missing, pageItemsMax);",
         replacement: `let left = rest(scan.range, items.at(-1)?.key, scan.isReverse);
           try {
-            for await (const page of walk?.pages(missing, pageItemsMax) ?? []) {
-              left = rest(scan.range, page.at(-1)?.key, scan.isReverse);
-              yield page;
+            for await (const result of walk?.pages(missing, pageItemsMax) ?? []) {
+              left = rest(scan.range, result.at(-1)?.key, scan.isReverse);
+              yield result;
             }
           } catch {
             yield* scanPages(sources, { ...scan, range: left });

@@ -1,7 +1,7 @@
 /* The safety rules of served ranges (docs/internals/protocols/served-ranges.md), and the change that breaks each. */
 import type { Mutation } from "./mutation.ts";
 
-const SERVED = "packages/item-store/src/served";
+const SERVED = "packages/sharing/src/served";
 
 /** The mutations of served ranges. */
 export const SERVED_MUTATIONS: readonly Mutation[] = [
@@ -92,7 +92,7 @@ export const SERVED_MUTATIONS: readonly Mutation[] = [
     omission: "a member uses its part for keys outside it",
     edits: [
       {
-        file: "packages/item-store/src/routing/parts.ts",
+        file: "packages/sharing/src/routing/parts.ts",
         text: "!partHas(own.part, key)",
         replacement: "false",
       },
@@ -103,7 +103,7 @@ export const SERVED_MUTATIONS: readonly Mutation[] = [
     omission: "a part is given up without recording and dropping its items",
     edits: [
       {
-        file: "packages/item-store/src/routing/parts.ts",
+        file: "packages/sharing/src/routing/parts.ts",
         text: "return whole;",
         replacement: "return lock;",
       },
@@ -114,7 +114,7 @@ export const SERVED_MUTATIONS: readonly Mutation[] = [
     omission: "transactions share an operation although one writes what another has read",
     edits: [
       {
-        file: "packages/item-store/src/routing/shared-commits.ts",
+        file: "packages/sharing/src/routing/shared-commits.ts",
         text: "!this.#mayJoin(share)",
         replacement: "false",
       },
@@ -125,7 +125,7 @@ export const SERVED_MUTATIONS: readonly Mutation[] = [
     omission: "a write does not wait for earlier writes of its member to the same range",
     edits: [
       {
-        file: "packages/item-store/src/routing/write-order.ts",
+        file: "packages/sharing/src/routing/write-order.ts",
         text: "this.#queues.enter(names, new Set([write]))",
         replacement: "this.#queues.enter([], new Set([write]))",
       },

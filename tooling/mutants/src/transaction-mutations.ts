@@ -1,8 +1,9 @@
 import type { Mutation } from "./mutation.ts";
 
 const STORE = "packages/item-store/src";
-const COMMIT = `${STORE}/transactions/commit.ts`;
-const ROUNDS = `${STORE}/served/rounds.ts`;
+const SHARING = "packages/sharing/src";
+const COMMIT = `${SHARING}/transactions/commit.ts`;
+const ROUNDS = `${SHARING}/served/rounds.ts`;
 const DEADLINES = `${STORE}/lifetimes/deadlines.ts`;
 const SEEN_ALIVE = `${STORE}/lifetimes/seen-alive.ts`;
 
@@ -127,7 +128,7 @@ export const TRANSACTION_MUTATIONS: readonly Mutation[] = [
     omission: "the ranges of a transaction that only reads need not hold at one moment",
     edits: [
       {
-        file: `${STORE}/transactions/range-reads.ts`,
+        file: `${SHARING}/transactions/range-reads.ts`,
         text: "(await findChanged(readView, ranges)) === undefined",
         replacement: "true",
       },

@@ -22,7 +22,7 @@ export const WATCH_MUTATIONS: readonly Mutation[] = [
     omission: "a member that takes the locks of items itself leaves the log out",
     edits: [
       {
-        file: "packages/item-store/src/routing/router.ts",
+        file: "packages/sharing/src/routing/router.ts",
         text: "this.#logs.isLogged(wanted)",
         replacement: "false",
       },

@@ -447,7 +447,7 @@ describe("item-store", async () => {
     createOptionsOf deletedRangeOf itemRangeOf scanOptionsOf planOf checkStoredLength isWaiting itemsOf ownEntryOf pagesOf
     isPlaceIn openCursor putOptionsOf isEntryWritten Across acrossStore AnyDataset MemberItems changesOf stepsOf
     checkLifetime storedValueOf userValueOf writeOptionsOf
-    ItemCatalog checkDatasetName datasetOfItemLock deleteRemains gateLockOf isDatasetName itemLockOf writeBanOf isWriteBan
+    ItemCatalog checkDatasetName datasetOfItemLock gateLockOf isDatasetName itemLockOf writeBanOf isWriteBan
     isShortOfSpace parseJournalHalf replayJournal salvageJournal verifyJournal visitItems writeSegments ReadCacheBudget ReadCachePool onBorrowing AttemptWeight PastItems unknownBase
     checkIdCount checkSnapshotDatasets ownOptions propertiesOf wantedChanges wantedBase wantedSnapshot
     checkAwaited codecOf deleteRange encodeWith
@@ -462,6 +462,11 @@ describe("item-store", async () => {
     isCopySnapshot isUnreadableJournal DecodedWatcher isCollection takeReadView
     beginningAgain missingValueIn buildKeysOf checkKeepable isValuesMark
     DatasetPort copyOf pastOf watchDataset writeChanges collectionRefusal namesMark sparedBlocksMax
+    AliveTally CommitDeadlines DatasetGates DeletedStretches GroupCommit IdPools JournalSize Lifetimes LogReader LogWriter ManifestRefresh Memtables
+    MergePace NameQueues OpenSegments Past ReadView Reads Reaper ScanPace SegmentLookup ShortPass SparedSegments StaleRetry Wakes Walk acquireAll
+    bytesOfName checkedSizeBytes datasetOfGate hasEnded inKeyOrder inSameReadView incremented isSameValue isSmallVolume itemsOfResult outlasts
+    overlapOf overtakers ownOperations ownerOfSlot passed placeOfKey rangeName rangeNames readAtOneMoment releaseAll rest resultInSlot slotItem
+    slotKey spanLockOf submit takesLongValues tooLarge tryAcquireAll want keyCallsOf
   `,
   );
 });

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { openBucket, withMoment } from "@holdfast/backup";
 import { SILENT_LOGGER } from "@holdfast/environment";
-import { ItemStore } from "@holdfast/item-store";
+import { ItemStore } from "@holdfast/sharing";
 import { BackupError } from "@holdfast/member";
 import { nodeClock } from "@holdfast/platform-node";
 import { replicate } from "@holdfast/replication";

@@ -126,7 +126,7 @@ test("queries of items in memory need no transaction", async () => {
     (await users.by("rank").page({ prefix: ["red"], after: 9, limit: 10 })).items.length,
   ];
   await query();
-  const { ItemStore } = await import("@holdfast/item-store/internal");
+  const { ItemStore } = await import("@holdfast/sharing");
   const transactions = vi.spyOn(
     ItemStore.prototype as unknown as { trustingTransaction(): void },
     "trustingTransaction",

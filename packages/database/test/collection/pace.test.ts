@@ -1,5 +1,5 @@
 /* Long work on a collection leaves room for the other writers. */
-import { ItemStore } from "@holdfast/item-store";
+import { ItemStore } from "@holdfast/sharing";
 import { newFolder } from "@holdfast/workplace";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { Growth } from "../../src/growth/growth.ts";

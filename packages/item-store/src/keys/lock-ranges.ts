@@ -1,7 +1,7 @@
 /*
  * Maps keys to locks. All keys with the same first 11 bytes share one lock; for user keys that means the same dataset
  * and the same first byte. This is fine enough that members with different keys do not contend, and coarse enough that
- * a member can cache all locks of a dataset. Scans take many locks at once (routing/spans.ts).
+ * a member can cache all locks of a dataset. Scans take many locks at once (spans).
  */
 import { LockRange } from "@holdfast/lock-protocol";
 import { KEY_BYTES, type Key, type KeyRange, compareBytes } from "@holdfast/wire-format/internal";

@@ -13,7 +13,9 @@ import {
   onAbort,
   sleep,
 } from "@holdfast/environment/internal";
-import { deleteRemains, itemLockOf, type ItemStore } from "@holdfast/item-store/internal";
+import { deleteRemains } from "@holdfast/sharing/internal";
+import { itemLockOf } from "@holdfast/item-store/internal";
+import type { ItemStore } from "@holdfast/sharing";
 import {
   ClosedError,
   Command,

@@ -1,7 +1,8 @@
 /*
  * Fetches the receipt of a former member, and then has the volume drop it (docs/internals/protocols/recovery.md).
  */
-import type { ItemStore, JournalEnd, Receipt } from "@holdfast/item-store";
+import type { ItemStore } from "@holdfast/sharing";
+import type { JournalEnd, Receipt } from "@holdfast/item-store";
 import { Command, ReceiptReply, ReceiptRequest } from "@holdfast/volume/internal";
 import type { ServerLink } from "../link/server-link.ts";
 import type { AwaitedReceipt, Question } from "./receipts.ts";

@@ -1,7 +1,8 @@
 /*
  * A member's answers to the two requests that the server sends for a snapshot (docs/internals/protocols/snapshots.md).
  */
-import { type ItemStore, SpaceFragmentedError } from "@holdfast/item-store";
+import type { ItemStore } from "@holdfast/sharing";
+import { SpaceFragmentedError } from "@holdfast/item-store";
 import {
   CutRequest,
   decodeIfValid,

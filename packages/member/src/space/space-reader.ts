@@ -8,7 +8,8 @@ import {
   type OptionChecks,
   optionsOf,
 } from "@holdfast/environment/internal";
-import type { DatasetCallOptions, ItemStore } from "@holdfast/item-store";
+import type { DatasetCallOptions } from "@holdfast/item-store";
+import type { ItemStore } from "@holdfast/sharing";
 import {
   Command,
   EMPTY_BODY,

@@ -1,6 +1,6 @@
 /* The context through which the parts of a member reach each other. */
 import type { BlockDevice } from "@holdfast/environment/internal";
-import type { ItemStore } from "@holdfast/item-store/internal";
+import type { ItemStore } from "@holdfast/sharing";
 import type { Patience, QuorumRegion } from "@holdfast/quorum/internal";
 import type { SharedListener } from "@holdfast/server/internal";
 import type { MemberTiming, SuperBlock, VolumeGeometry } from "@holdfast/volume/internal";

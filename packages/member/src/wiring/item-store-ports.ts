@@ -2,13 +2,13 @@
 import { type Aborter, both, DONE } from "@holdfast/environment/internal";
 import {
   ITEM_VALUE_BYTES_MAX,
-  ItemStore,
   type ItemStoreLane,
   JournalLostError,
   type JournalRegion,
   LONG_VALUE_BYTES_MAX,
   type Receipt,
 } from "@holdfast/item-store/internal";
+import { ItemStore } from "@holdfast/sharing";
 import { executeQueueRequest, makeEnclosedChanges } from "@holdfast/job-queue/internal";
 import { SegmentRef } from "@holdfast/segment";
 import {

@@ -7,7 +7,8 @@ import type {
   Processes,
   SharedFiles,
 } from "@holdfast/environment";
-import type { ItemStoreOptions, JournalDamagedError } from "@holdfast/item-store";
+import type { ItemStoreOptions } from "@holdfast/sharing";
+import type { JournalDamagedError } from "@holdfast/item-store";
 import type { SessionPorts } from "@holdfast/net-reliable";
 import type { ObjectLimits } from "@holdfast/object-store";
 import type { CompactorLimits, Enlarge } from "@holdfast/server/internal";

@@ -17,7 +17,7 @@ import {
   utf8,
   DONE,
 } from "@holdfast/environment/internal";
-import type { ItemStore } from "@holdfast/item-store/internal";
+import type { ItemStore } from "@holdfast/sharing";
 import type { NamedLockClient } from "@holdfast/lock-client";
 import { findBeacon, Patience, type QuorumRegion, RECORD_ADDRESS_BYTES_MAX } from "@holdfast/quorum/internal";
 import { SharedListener } from "@holdfast/server/internal";

@@ -17,12 +17,10 @@ import {
   unlessAborted,
 } from "@holdfast/environment/internal";
 import {
-  type AnyChange,
-  type BatchChanges,
   Across,
   acrossStore,
-  type MemberItems,
-  UNGUARDED,
+  type AnyChange,
+  type BatchChanges,
   Catalog,
   type CreateDatasetOptions,
   type Dataset,
@@ -31,13 +29,15 @@ import {
   type DestroyDatasetOptions,
   isShortOfSpace,
   type ItemOwner,
-  type ItemStore,
+  type MemberItems,
   type RenameDatasetOptions,
   type SnapshotInfo,
   type SnapshotOptions,
+  UNGUARDED,
   type VolumeChange,
   type VolumeTransaction,
 } from "@holdfast/item-store/internal";
+import type { ItemStore } from "@holdfast/sharing";
 import { checkLockLease } from "@holdfast/lock-client/internal";
 import type { ObjectStore, ObjectStoreInfo, ObjectStoreOptions } from "@holdfast/object-store";
 import {

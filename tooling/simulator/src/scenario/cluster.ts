@@ -2,7 +2,7 @@
  * What the scenario knows of the thing it tests: a cluster of members that store text under text.
  */
 import type { Clock } from "@holdfast/environment";
-import type { ItemStore } from "@holdfast/item-store";
+import type { ItemStore } from "@holdfast/sharing";
 import type { Member } from "@holdfast/member";
 import type { ObjectTreeEntry } from "@holdfast/object-store/internal";
 import type { Anatomy } from "../atlas/anatomy.ts";

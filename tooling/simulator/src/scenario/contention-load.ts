@@ -4,7 +4,8 @@
  * keep changing their state.
  */
 import { utf8 } from "@holdfast/environment";
-import { DatasetKeys, type ItemStore, prefixRange, userKeyBytes } from "@holdfast/item-store/internal";
+import { DatasetKeys, prefixRange, userKeyBytes } from "@holdfast/item-store/internal";
+import type { ItemStore } from "@holdfast/sharing";
 import type { Key } from "@holdfast/wire-format";
 import { Ledger } from "../judge/ledger.ts";
 import type { RandomStream } from "../world/random-stream.ts";

@@ -7,11 +7,11 @@ import {
   type Change,
   type Dataset,
   incrementTogether,
-  type ItemStore,
   type LifetimeOptions,
   portOf,
   writeByLane,
 } from "@holdfast/item-store/internal";
+import type { ItemStore } from "@holdfast/sharing";
 import type { Counters } from "./counters.ts";
 
 /** Like `dataset.batch`, in a run with or without the lane. */

@@ -16,17 +16,20 @@ const ORDERS: readonly Rows[] = [
     rows: [["cli", "errors", "loader"], ["open"]],
   },
   {
+    root: "packages/sharing/src/",
+    rows: [["store"], ["served"], ["transactions"], ["scans"], ["routing"], ["following"]],
+  },
+  {
     root: "packages/item-store/src/",
     rows: [
       ["store"],
       ["datasets"],
       ["past"],
       ["handles"],
-      ["served", "values"],
+      ["values"],
       ["transactions"],
       ["scans"],
-      ["routing"],
-      ["following", "watch"],
+      ["watch"],
       ["reading"],
       ["lifetimes"],
       ["writing"],

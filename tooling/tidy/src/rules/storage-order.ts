@@ -4,6 +4,7 @@ import { type Finding, lineAt, type SourceFile } from "../tree.ts";
 const ROW: ReadonlyMap<string, number> = new Map([
   ["on-demand", 4],
   ["job-queue", 4],
+  ["sharing", 4],
   ["item-store", 3],
   ["object-store", 3],
   ["compaction", 2],
@@ -12,7 +13,7 @@ const ROW: ReadonlyMap<string, number> = new Map([
   ["btree", 1],
 ]);
 
-/** Storage packages import downward: item-store → compaction, alloc-extent → segment, btree. */
+/** Storage packages import downward: sharing → item-store → compaction, alloc-extent → segment, btree. */
 export function storageOrder(files: readonly SourceFile[]): readonly Finding[] {
   return files.flatMap(({ path, text }) => {
     const importer = /^packages\/([^/]+)\/(?:package\.json$|src\/)/.exec(path)?.[1] ?? "";
