@@ -336,6 +336,9 @@ importers:
       '@holdfast/dataset-endpoints':
         specifier: workspace:*
         version: link:../../packages/dataset-endpoints
+      '@holdfast/datasets':
+        specifier: workspace:*
+        version: link:../../packages/datasets
       '@holdfast/environment':
         specifier: workspace:*
         version: link:../../packages/environment
@@ -527,6 +530,9 @@ importers:
       '@holdfast/database':
         specifier: workspace:*
         version: link:../database
+      '@holdfast/datasets':
+        specifier: workspace:*
+        version: link:../datasets
       '@holdfast/environment':
         specifier: workspace:*
         version: link:../environment
@@ -662,6 +668,9 @@ importers:
       '@holdfast/block-device':
         specifier: workspace:*
         version: link:../block-device
+      '@holdfast/datasets':
+        specifier: workspace:*
+        version: link:../datasets
       '@holdfast/environment':
         specifier: workspace:*
         version: link:../environment
@@ -825,6 +834,9 @@ importers:
       '@holdfast/compaction':
         specifier: workspace:*
         version: link:../compaction
+      '@holdfast/datasets':
+        specifier: workspace:*
+        version: link:../datasets
       '@holdfast/environment':
         specifier: workspace:*
         version: link:../environment
@@ -866,6 +878,9 @@ importers:
 
   packages/collection:
     dependencies:
+      '@holdfast/datasets':
+        specifier: workspace:*
+        version: link:../datasets
       '@holdfast/environment':
         specifier: workspace:*
         version: link:../environment
@@ -938,6 +953,9 @@ importers:
       '@holdfast/collection':
         specifier: workspace:*
         version: link:../collection
+      '@holdfast/datasets':
+        specifier: workspace:*
+        version: link:../datasets
       '@holdfast/environment':
         specifier: workspace:*
         version: link:../environment
@@ -1108,6 +1126,41 @@ importers:
       '@holdfast/file-systems':
         specifier: workspace:*
         version: link:../../tooling/file-systems
+      '@holdfast/tsconfig':
+        specifier: workspace:*
+        version: link:../../tooling/tsconfig
+      '@types/node':
+        specifier: 'catalog:'
+        version: 26.6.13
+      typescript:
+        specifier: 'catalog:'
+        version: 7.1.2
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@26.6.13)(@vitest/coverage-v8@5.1.2)(vite@8.4.6(@types/node@26.6.13)(jiti@2.7.0)(yaml@2.9.1))
+    publishDirectory: node_modules/.staged
+
+  packages/datasets:
+    dependencies:
+      '@holdfast/environment':
+        specifier: workspace:*
+        version: link:../environment
+      '@holdfast/item-store':
+        specifier: workspace:*
+        version: link:../item-store
+      '@holdfast/segment':
+        specifier: workspace:*
+        version: link:../segment
+      '@holdfast/wire-format':
+        specifier: workspace:*
+        version: link:../wire-format
+    devDependencies:
+      '@holdfast/compaction':
+        specifier: workspace:*
+        version: link:../compaction
+      '@holdfast/memory-ports':
+        specifier: workspace:*
+        version: link:../../tooling/memory-ports
       '@holdfast/tsconfig':
         specifier: workspace:*
         version: link:../../tooling/tsconfig
@@ -1310,6 +1363,9 @@ importers:
 
   packages/job-queue:
     dependencies:
+      '@holdfast/datasets':
+        specifier: workspace:*
+        version: link:../datasets
       '@holdfast/environment':
         specifier: workspace:*
         version: link:../environment
@@ -1333,6 +1389,9 @@ importers:
 
   packages/level:
     dependencies:
+      '@holdfast/datasets':
+        specifier: workspace:*
+        version: link:../datasets
       abstract-level:
         specifier: 'catalog:'
         version: 3.1.1
@@ -1500,6 +1559,9 @@ importers:
       '@holdfast/compaction':
         specifier: workspace:*
         version: link:../compaction
+      '@holdfast/datasets':
+        specifier: workspace:*
+        version: link:../datasets
       '@holdfast/environment':
         specifier: workspace:*
         version: link:../environment
@@ -1602,6 +1664,9 @@ importers:
 
   packages/mistakes:
     dependencies:
+      '@holdfast/datasets':
+        specifier: workspace:*
+        version: link:../datasets
       '@holdfast/environment':
         specifier: workspace:*
         version: link:../environment
@@ -1642,6 +1707,9 @@ importers:
       '@holdfast/block-device':
         specifier: workspace:*
         version: link:../block-device
+      '@holdfast/datasets':
+        specifier: workspace:*
+        version: link:../datasets
       '@holdfast/environment':
         specifier: workspace:*
         version: link:../environment
@@ -1877,6 +1945,9 @@ importers:
       '@exodus/bytes':
         specifier: 'catalog:'
         version: 1.16.0
+      '@holdfast/datasets':
+        specifier: workspace:*
+        version: link:../datasets
       '@holdfast/environment':
         specifier: workspace:*
         version: link:../environment
@@ -1917,6 +1988,9 @@ importers:
 
   packages/remote:
     dependencies:
+      '@holdfast/datasets':
+        specifier: workspace:*
+        version: link:../datasets
       '@holdfast/environment':
         specifier: workspace:*
         version: link:../environment
@@ -2013,6 +2087,9 @@ importers:
       '@holdfast/dataset-endpoints':
         specifier: workspace:*
         version: link:../dataset-endpoints
+      '@holdfast/datasets':
+        specifier: workspace:*
+        version: link:../datasets
       '@holdfast/environment':
         specifier: workspace:*
         version: link:../environment
@@ -2196,6 +2273,9 @@ importers:
       '@holdfast/compaction':
         specifier: workspace:*
         version: link:../compaction
+      '@holdfast/datasets':
+        specifier: workspace:*
+        version: link:../datasets
       '@holdfast/memory-ports':
         specifier: workspace:*
         version: link:../../tooling/memory-ports
@@ -2243,6 +2323,9 @@ importers:
 
   packages/values:
     dependencies:
+      '@holdfast/datasets':
+        specifier: workspace:*
+        version: link:../datasets
       '@holdfast/environment':
         specifier: workspace:*
         version: link:../environment
@@ -2286,6 +2369,9 @@ importers:
       '@holdfast/compaction':
         specifier: workspace:*
         version: link:../compaction
+      '@holdfast/datasets':
+        specifier: workspace:*
+        version: link:../datasets
       '@holdfast/environment':
         specifier: workspace:*
         version: link:../environment
@@ -2333,6 +2419,9 @@ importers:
 
   packages/volume-endpoint:
     dependencies:
+      '@holdfast/datasets':
+        specifier: workspace:*
+        version: link:../datasets
       '@holdfast/environment':
         specifier: workspace:*
         version: link:../environment
@@ -2383,6 +2472,9 @@ importers:
       '@holdfast/compaction':
         specifier: workspace:*
         version: link:../compaction
+      '@holdfast/datasets':
+        specifier: workspace:*
+        version: link:../datasets
       '@holdfast/environment':
         specifier: workspace:*
         version: link:../environment
@@ -2873,6 +2965,9 @@ importers:
       '@holdfast/dataset-endpoints':
         specifier: workspace:^
         version: link:../../packages/dataset-endpoints
+      '@holdfast/datasets':
+        specifier: workspace:^
+        version: link:../../packages/datasets
       '@holdfast/fuse':
         specifier: workspace:*
         version: link:../../packages/fuse
@@ -2934,6 +3029,9 @@ importers:
       '@holdfast/dataset-endpoints':
         specifier: workspace:*
         version: link:../../packages/dataset-endpoints
+      '@holdfast/datasets':
+        specifier: workspace:^
+        version: link:../../packages/datasets
       '@holdfast/demo':
         specifier: workspace:*
         version: link:../demo
@@ -3007,6 +3105,9 @@ importers:
       '@holdfast/compaction':
         specifier: workspace:^
         version: link:../../packages/compaction
+      '@holdfast/datasets':
+        specifier: workspace:^
+        version: link:../../packages/datasets
       '@holdfast/environment':
         specifier: workspace:^
         version: link:../../packages/environment

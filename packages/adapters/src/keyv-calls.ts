@@ -5,12 +5,8 @@
  */
 import { types } from "node:util";
 import { settling } from "@holdfast/environment/internal";
-import {
-  checkAwaited,
-  LONG_VALUE_BYTES_MAX,
-  ValueTooLongError,
-  WEIGHTS,
-} from "@holdfast/item-store/internal";
+import { checkAwaited } from "@holdfast/datasets/internal";
+import { LONG_VALUE_BYTES_MAX, ValueTooLongError, WEIGHTS } from "@holdfast/item-store/internal";
 import { pendingCalls } from "@holdfast/memory-budget";
 import { Keyv } from "keyv";
 

@@ -6,7 +6,7 @@
  */
 import { EventEmitter } from "node:events";
 import { checkText, numberIn, type OptionChecks, wrongType } from "@holdfast/environment/internal";
-import { checkAwaited } from "@holdfast/item-store/internal";
+import { checkAwaited } from "@holdfast/datasets/internal";
 import { pendingCalls } from "@holdfast/memory-budget";
 import { Keyv } from "keyv";
 import { type AdapterItems, adapterItemsOf, checkLimit, type ItemLifetimeOptions } from "@holdfast/database";

@@ -1,7 +1,7 @@
 /* Code shared by the stores for express-session and @fastify/session. Each session is one item, which expires with its cookie. */
 import { callbackify } from "node:util";
 import { type Check, numberIn } from "@holdfast/environment/internal";
-import { encodeUserJson } from "@holdfast/item-store/internal";
+import { encodeUserJson } from "@holdfast/datasets/internal";
 import type { Transaction } from "@holdfast/database";
 import type { KeySpace } from "./key-space.ts";
 import type { OwnItems } from "./own-items.ts";

@@ -2,7 +2,7 @@
 import { resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { checkText, type OptionChecks, optionsOf, wrongType } from "@holdfast/environment/internal";
-import { refusalOf } from "@holdfast/item-store/internal";
+import { refusalOf } from "@holdfast/datasets/internal";
 import { type Database, DURABILITY_OPTIONS, type DurabilityOptions } from "@holdfast/database";
 
 /** A handle returned by `open`, or a promise of one. */

@@ -3,7 +3,7 @@
  * same result with any index.
  */
 import { types } from "node:util";
-import { kindOf } from "@holdfast/item-store/internal";
+import { kindOf } from "@holdfast/datasets/internal";
 
 /** The letters of the types, in their order. They are stored. The plain dates and times of Temporal have the letters from "e" to "h". */
 export const NULL = "a";

@@ -1,7 +1,8 @@
 /* The entries that a record has in an index. */
 import { Buffer } from "node:buffer";
 import { described } from "@holdfast/environment/internal";
-import { type FieldPath, USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
+import type { FieldPath } from "@holdfast/datasets/internal";
+import { USER_KEY_BYTES_MAX } from "@holdfast/item-store/internal";
 import { type Declared, isNotes } from "./declared.ts";
 import type { Index } from "./definitions.ts";
 import { arrayOn, elementsAt, isList, isOnPath, valueAt } from "./field-paths.ts";

@@ -4,7 +4,7 @@
  * The definitions note the type of each field once a write has seen no other one there. Each write reads them anyway, so only a write of
  * another type reads entries. A write that may mix types removes the note.
  */
-import { kindOf, placeOf } from "@holdfast/item-store/internal";
+import { kindOf, placeOf } from "@holdfast/datasets/internal";
 import { checkFormat, isTemporalType } from "@holdfast/values";
 import { NULL, TEXT, typeNameOf } from "./cell.ts";
 import type { Index } from "./definitions.ts";

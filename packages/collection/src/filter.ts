@@ -7,7 +7,8 @@
 import { Buffer } from "node:buffer";
 import { checkLive, invariant, type MaybePromise, type SignalOptions } from "@holdfast/environment/internal";
 import { nextTurn } from "@holdfast/environment/real-time";
-import { beginningAgain, isThenable } from "@holdfast/item-store/internal";
+import { beginningAgain } from "@holdfast/item-store/internal";
+import { isThenable } from "@holdfast/datasets/internal";
 import type { Order } from "./cursors.ts";
 import { notSynchronous } from "./options.ts";
 import type { Match, Matches } from "./pages.ts";

@@ -21,11 +21,10 @@ import {
   COLLECTION_MIGRATING,
   COLLECTION_MIGRATIONS,
   COLLECTION_RECORDS,
-  DecodingError,
   KeyTooLongError,
-  parseJson,
   USER_KEY_BYTES_MAX,
 } from "@holdfast/item-store/internal";
+import { DecodingError, parseJson } from "@holdfast/datasets/internal";
 import { STRUCTURED } from "@holdfast/values";
 import type { Reads } from "./ports.ts";
 

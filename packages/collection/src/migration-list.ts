@@ -15,7 +15,7 @@ import {
   optionsOf,
   wrongType,
 } from "@holdfast/environment/internal";
-import { parseJson } from "@holdfast/item-store/internal";
+import { parseJson } from "@holdfast/datasets/internal";
 import { MigrationListError, MigrationPendingError } from "./errors.ts";
 import { EDITION, MIGRATIONS, newId } from "./layout.ts";
 import { checkedLater, checkName, MIGRATIONS_MAX } from "./options.ts";

@@ -4,7 +4,7 @@
  */
 import { Buffer } from "node:buffer";
 import { andThen, described, encodeJson, type MaybePromise } from "@holdfast/environment/internal";
-import { isThenable } from "@holdfast/item-store/internal";
+import { isThenable } from "@holdfast/datasets/internal";
 import { checkFormat } from "@holdfast/values";
 import { MIXING } from "./declaration.ts";
 import { readIndexes } from "./definitions.ts";

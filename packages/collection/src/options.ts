@@ -14,7 +14,8 @@ import {
   outOfRange,
   wrongType,
 } from "@holdfast/environment/internal";
-import { checkLifetime, hasValidEnd, missingValueIn, refusalOf } from "@holdfast/item-store/internal";
+import { checkLifetime, hasValidEnd } from "@holdfast/item-store/internal";
+import { missingValueIn, refusalOf } from "@holdfast/datasets/internal";
 import type {
   CollectionWorkOptions,
   CursorOptions,

@@ -1,6 +1,6 @@
 /* Turns a program's value into the record to store. */
 import { sealedBytes, type MaybePromise, wrongType } from "@holdfast/environment/internal";
-import { checkAwaited, kindOf } from "@holdfast/item-store/internal";
+import { checkAwaited, kindOf } from "@holdfast/datasets/internal";
 import { type Copy, copyOf, encodeRecord } from "@holdfast/values";
 import type { Subject } from "./ports.ts";
 import type { Unknown } from "./unknown-fields.ts";

@@ -1,9 +1,9 @@
 /* What a collection needs from a database: reads and transactions on one dataset, with text keys and values in bytes. */
 import type { Cancel, SignalOptions, MaybePromise } from "@holdfast/environment/internal";
-import type { Bytes, EncodedEntry, ItemLifetime, RowCursor } from "@holdfast/item-store/internal";
+import type { Bytes, ItemLifetime, RowCursor, WriteSize } from "@holdfast/item-store/internal";
+import type { EncodedEntry } from "@holdfast/datasets/internal";
 import type { FormatState } from "@holdfast/values";
 import type { RecordRange } from "./types.ts";
-import type { WriteSize } from "@holdfast/item-store/internal";
 
 /** An item of the dataset: a record, an entry of an index, or the definitions. */
 export type Item = EncodedEntry<Uint8Array>;

@@ -7,7 +7,7 @@
  */
 import { Buffer } from "node:buffer";
 import { types } from "node:util";
-import { kindOf } from "@holdfast/item-store/internal";
+import { kindOf } from "@holdfast/datasets/internal";
 import { isTemporalType, temporalTextOf } from "@holdfast/values";
 import { isList } from "./field-paths.ts";
 

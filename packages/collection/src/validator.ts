@@ -7,7 +7,7 @@
  */
 import { types } from "node:util";
 import type { MaybePromise } from "@holdfast/environment/internal";
-import { isThenable, kindOf } from "@holdfast/item-store/internal";
+import { isThenable, kindOf } from "@holdfast/datasets/internal";
 import { InvalidRecordError } from "./errors.ts";
 import { type Packed, packedOf, type Packer, recordCopyOf } from "./packer.ts";
 import type { Subject, WriteAccess } from "./ports.ts";

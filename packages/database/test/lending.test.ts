@@ -1,4 +1,4 @@
-import type { Codec } from "@holdfast/item-store";
+import type { Codec } from "@holdfast/datasets";
 import { newFolder } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import type { Database } from "../src/index.ts";

@@ -1,14 +1,5 @@
 export { OPEN_SEGMENTS_MAX, type ReadCacheLimits } from "./caching/read-cache-budget.ts";
 export { CACHE_BYTES_MIN } from "./caching/read-cache-pool.ts";
-export type {
-  AnyChange,
-  BatchChanges,
-  ViewChange,
-  VolumeChange,
-  VolumeTransaction,
-} from "./datasets/across.ts";
-export type { AnyDataset, EncodedDataset } from "./datasets/any-dataset.ts";
-export type { DatasetOptions, IndependenceOptions } from "./datasets/guard.ts";
 export {
   DatasetReadOnlyError,
   type DatasetStateCode,
@@ -27,7 +18,6 @@ export type {
   RenameDatasetOptions,
   WriteBan,
 } from "./types/datasets.ts";
-export { Dataset } from "./datasets/dataset.ts";
 export { DatasetError } from "./errors/dataset-errors.ts";
 export type {
   Bytes,
@@ -84,7 +74,6 @@ export { PastItems } from "./past/past-items.ts";
 export type { PastWalk } from "./past/estimate.ts";
 export type { Past } from "./past/past.ts";
 export type { OpenedBase, PastDataset, PastPorts, WantedBase } from "./ports/past-ports.ts";
-export type { EncodedSnapshot, Snapshot } from "./datasets/snapshot.ts";
 export type {
   BookmarkInfo,
   ChangedEntry,
@@ -142,7 +131,6 @@ export {
   type TransactionCursor,
 } from "./transactions/transaction.ts";
 export { datasetRange, userKey, userKeyBytes } from "./keys/user-key.ts";
-export { type Codec, DecodingError, type Encoding } from "./values/codecs.ts";
 export { CounterError } from "./transactions/counter-steps.ts";
 export { WatchExpiredError, type WatchExpiry } from "./errors/watch-errors.ts";
 export type { PlacedRow } from "./types/watch.ts";
@@ -151,10 +139,3 @@ export type { LogAnswer, LogProblem, WatchPorts } from "./ports/watch-ports.ts";
 export type { LogPosition } from "./types/watch.ts";
 export type { AbortOptions, Watcher, WatchEvent, WatchOptions } from "./types/watch.ts";
 export { type SegmentTarget, TABLE_SEGMENTS_MAX, writeSegments } from "./flushing/write-segments.ts";
-export type {
-  EncodedChange,
-  EncodedEntry,
-  EncodedTransaction,
-  PartOptions,
-  TransactionPart,
-} from "./types/item-types.ts";

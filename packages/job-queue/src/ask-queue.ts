@@ -1,13 +1,7 @@
 /* Sends the requests of a queue. */
 import { encodeJson } from "@holdfast/environment/internal";
-import {
-  callProcedure,
-  type Dataset,
-  type DatasetPort,
-  portOf,
-  type ProcedureAnswer,
-  type Waker,
-} from "@holdfast/item-store/internal";
+import { callProcedure, type Dataset, portOf, type ProcedureAnswer } from "@holdfast/datasets/internal";
+import type { DatasetPort, Waker } from "@holdfast/item-store/internal";
 import type { Change } from "./changes.ts";
 import type { Cleaning } from "./clean.ts";
 import { HEAD_KEY } from "./records.ts";

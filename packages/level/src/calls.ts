@@ -10,7 +10,7 @@
 import { scheduler } from "node:timers/promises";
 import { type CallLine, WriteQueues } from "@holdfast/database";
 import type { Bytes, Change } from "@holdfast/item-store";
-import { MemberItems, portOf } from "@holdfast/item-store/internal";
+import { MemberItems, portOf } from "@holdfast/datasets/internal";
 import { EncodingRecord, type FirstWrite } from "@holdfast/values";
 import type { Connection } from "./connection.ts";
 import { hasCode, isFull, isTooLarge } from "./errors.ts";

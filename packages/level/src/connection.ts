@@ -1,14 +1,12 @@
 import { CallLine, LocationError, openLastingDataset } from "@holdfast/database";
 import {
   type Change,
-  Dataset,
   type DatasetPort,
-  portOf,
-  withDurability,
+  type DatasetScanOptions as ScanOptions,
   type Entry,
   OutcomeUnknownError,
-  type DatasetScanOptions as ScanOptions,
 } from "@holdfast/item-store/internal";
+import { Dataset, portOf, withDurability } from "@holdfast/datasets/internal";
 import { Volume, type VolumePort } from "@holdfast/volume-node";
 import { hasCode, LevelLocationError } from "./errors.ts";
 import { sizeOf } from "./formats.ts";

@@ -2,7 +2,8 @@
  * The database. Methods with an underscore are those that abstract-level calls, with encoded keys and values, while it is open.
  */
 import { checkFunction } from "@holdfast/environment/internal";
-import { type Bytes, type Change, Dataset } from "@holdfast/item-store";
+import type { Bytes, Change } from "@holdfast/item-store";
+import { Dataset } from "@holdfast/datasets";
 import { encodeChanges, WEIGHTS } from "@holdfast/item-store/internal";
 import { pendingCalls } from "@holdfast/memory-budget";
 import { ClosedError } from "@holdfast/volume";

@@ -1,4 +1,4 @@
-import type { Dataset } from "@holdfast/item-store";
+import type { Dataset } from "@holdfast/datasets";
 import type { Volume } from "@holdfast/volume-node";
 import { hasCode, LevelLocationError } from "./errors.ts";
 import type { HoldfastLevelOptions } from "./options.ts";

@@ -3,7 +3,8 @@
  */
 // No test runner fakes `scheduler.yield`.
 import { scheduler } from "node:timers/promises";
-import type { Bytes, Dataset } from "@holdfast/item-store";
+import type { Bytes } from "@holdfast/item-store";
+import type { Dataset } from "@holdfast/datasets";
 import type { Calls } from "./calls.ts";
 import { isFenced } from "./errors.ts";
 import { canExist } from "./formats.ts";

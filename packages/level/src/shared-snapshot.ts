@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import type { Dataset, Snapshot } from "@holdfast/item-store";
+import type { Dataset, Snapshot } from "@holdfast/datasets";
 import type { Connection } from "./connection.ts";
 import { hasCode, isFenced } from "./errors.ts";
 

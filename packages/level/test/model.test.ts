@@ -2,7 +2,7 @@
  * Random calls that overlap, against a map with history. `SEED=7 STEPS=100000` runs others, and more.
  */
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { Dataset } from "@holdfast/item-store";
+import { Dataset } from "@holdfast/datasets";
 import { expect, test, vi } from "vitest";
 // Without patient times: each database gets an open volume or dataset, which has them.
 import { HoldfastLevel } from "../src/index.ts";

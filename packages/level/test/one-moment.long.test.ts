@@ -1,4 +1,5 @@
-import { Dataset, ScanExpiredError } from "@holdfast/item-store";
+import { Dataset } from "@holdfast/datasets";
+import { ScanExpiredError } from "@holdfast/item-store";
 import { expect, onTestFinished, test, vi } from "vitest";
 import type { HoldfastLevel } from "../src/index.ts";
 import { closing, newVolume, patientLevel } from "./rig.ts";

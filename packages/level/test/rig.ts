@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { Dataset } from "@holdfast/item-store";
+import { Dataset } from "@holdfast/datasets";
 import { makeVolume, type Volume } from "@holdfast/volume-node";
 import { openPatientVolume, withTimes } from "@holdfast/volume-node/test/patient-volume";
 import { onTestFinished, vi } from "vitest";

@@ -4,7 +4,7 @@
  */
 import { EventEmitter, once } from "node:events";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { Dataset } from "@holdfast/item-store";
+import { Dataset } from "@holdfast/datasets";
 import { importMutants } from "@holdfast/mutants";
 import { expect, test, vi } from "vitest";
 import * as level from "../src/index.ts";

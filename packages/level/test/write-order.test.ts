@@ -3,7 +3,7 @@
  */
 import { EventEmitter, once } from "node:events";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { Dataset } from "@holdfast/item-store";
+import { Dataset } from "@holdfast/datasets";
 import { expect, test, vi } from "vitest";
 // Without patient times: each database gets an open volume or dataset, which has them.
 import { HoldfastLevel } from "../src/index.ts";

@@ -3,7 +3,7 @@
  * outside the write that runs it.
  */
 import { isError } from "@holdfast/environment/internal";
-import { refusalOf } from "@holdfast/item-store/internal";
+import { refusalOf } from "@holdfast/datasets/internal";
 
 /** What a call was made on. Each has its own way into a transaction. */
 export type HandleOf = "dataset" | "collection" | "queue" | "store" | "volume";

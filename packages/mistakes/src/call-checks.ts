@@ -8,7 +8,7 @@ import {
   mistakeInLifetime,
   mistakeInRange,
   refusalOf,
-} from "@holdfast/item-store/internal";
+} from "@holdfast/datasets/internal";
 import { type HandleOf, refusalIn } from "./bypasses.ts";
 import { refusalInMigration } from "./migration-calls.ts";
 import { running } from "./running-functions.ts";

@@ -6,16 +6,15 @@ import {
   type MaybePromise,
   settling,
 } from "@holdfast/environment/internal";
-import {
-  type AttemptGuard,
-  type CallGuard,
-  type DatasetOptions,
-  type Guard,
-  type IndependenceOptions,
-  type ItemsPort,
-  type Turn,
-  WEIGHTS,
-} from "@holdfast/item-store/internal";
+import type {
+  AttemptGuard,
+  CallGuard,
+  DatasetOptions,
+  Guard,
+  IndependenceOptions,
+  Turn,
+} from "@holdfast/datasets/internal";
+import { type ItemsPort, WEIGHTS } from "@holdfast/item-store/internal";
 import { pendingCalls } from "@holdfast/memory-budget";
 import type { ObjectStore } from "@holdfast/object-store";
 import { nodeClock } from "@holdfast/platform-node";

@@ -2,7 +2,7 @@
  * Keeps the function of a migration to reads. It also runs in a dry run and in a rehearsal that fails, so its writes would stay although
  * its results do not. The rule holds for all databases of the thread, and for independent handles.
  */
-import { refusalOf } from "@holdfast/item-store/internal";
+import { refusalOf } from "@holdfast/datasets/internal";
 import { failRun } from "./bypasses.ts";
 import { follow, type MigrationRun, running, type Unreadable } from "./running-functions.ts";
 

@@ -5,7 +5,7 @@
  * it, so a run counts only until its function has ended.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { isThenable } from "@holdfast/item-store/internal";
+import { isThenable } from "@holdfast/datasets/internal";
 import type { Run } from "./bypasses.ts";
 
 /** One execution of a transaction's function (its body), or of code that a write waits for. */

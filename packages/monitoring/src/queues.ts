@@ -7,7 +7,8 @@ import {
   withAnySignal,
 } from "@holdfast/environment/internal";
 import { wallClockMs } from "@holdfast/environment/real-time";
-import { type Dataset, type DatasetInfo, type TextReads, textReadsOf } from "@holdfast/item-store/internal";
+import { type Dataset, textReadsOf } from "@holdfast/datasets/internal";
+import type { DatasetInfo, TextReads } from "@holdfast/item-store/internal";
 import {
   endOf,
   numberIn,

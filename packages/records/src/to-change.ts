@@ -1,7 +1,7 @@
 /* Converts a record to an item. Values other than strings are stored as written. */
 import { HoldfastError, utf8 } from "@holdfast/environment";
 import { wallClockMs } from "@holdfast/environment/real-time";
-import { mistakeInLifetime } from "@holdfast/item-store/internal";
+import { mistakeInLifetime } from "@holdfast/datasets/internal";
 import { checkItem } from "@holdfast/remote";
 import { isEncoded, UsageError } from "@holdfast/text";
 import { fromTypedJson } from "@holdfast/values";

@@ -1,7 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { Readable } from "node:stream";
 import type { Clock } from "@holdfast/environment";
-import { Dataset, ScanExpiredError } from "@holdfast/item-store";
+import { Dataset } from "@holdfast/datasets";
+import { ScanExpiredError } from "@holdfast/item-store";
 import { objectReference } from "@holdfast/object-store";
 import { nodeClock } from "@holdfast/platform-node";
 import { replicate } from "@holdfast/replication";

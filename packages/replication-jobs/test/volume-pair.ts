@@ -1,6 +1,6 @@
 /* Two open volumes in memory, and jobs between them. */
 import type { TransferStep } from "@holdfast/environment";
-import type { Dataset } from "@holdfast/item-store";
+import type { Dataset } from "@holdfast/datasets";
 import type { VolumeEndpoint } from "@holdfast/volume-endpoint";
 import { nodeClock } from "@holdfast/platform-node";
 import { makeVolume, type Volume } from "@holdfast/volume-node";

@@ -2,13 +2,13 @@ import { SeededRandom } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
 import {
   type Bytes,
-  Dataset,
   DatasetPort,
   ItemTable,
   LockRanges,
   ReadCache,
   UNKNOWN,
 } from "@holdfast/item-store/internal";
+import { Dataset } from "@holdfast/datasets/internal";
 import { DATASET, fromText, key, openMember, Server, text } from "./world.ts";
 
 function open(server: Server, rid: bigint, options: Parameters<typeof openMember>[2] = {}) {

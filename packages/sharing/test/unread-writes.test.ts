@@ -1,13 +1,7 @@
 import { SeededRandom } from "@holdfast/memory-ports";
 import { expect, test } from "vitest";
-import {
-  Dataset,
-  DatasetPort,
-  ItemTable,
-  LockRanges,
-  ReadCache,
-  UNKNOWN,
-} from "@holdfast/item-store/internal";
+import { Dataset } from "@holdfast/datasets/internal";
+import { DatasetPort, ItemTable, LockRanges, ReadCache, UNKNOWN } from "@holdfast/item-store/internal";
 import { DATASET, fromText, key, openMember, Server, text } from "./world.ts";
 
 const MIB = 2 ** 20;

@@ -1,7 +1,7 @@
 import { invariant } from "@holdfast/environment";
 import { expect, test } from "vitest";
+import { Dataset } from "@holdfast/datasets/internal";
 import {
-  Dataset,
   DatasetPort,
   type LogAnswer,
   LogRow,

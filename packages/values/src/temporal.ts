@@ -4,7 +4,7 @@
  * Some builds of Node.js lack Temporal, and a program may install a polyfill at any time. So values are known by their tags, and the
  * global is looked up at each use.
  */
-import { kindOf } from "@holdfast/item-store/internal";
+import { kindOf } from "@holdfast/datasets/internal";
 
 /** What all types of Temporal have. */
 interface TemporalValue {

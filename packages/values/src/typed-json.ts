@@ -6,7 +6,7 @@
  */
 import { types } from "node:util";
 import { messageOf } from "@holdfast/environment/internal";
-import { kindOf } from "@holdfast/item-store/internal";
+import { kindOf } from "@holdfast/datasets/internal";
 import { isEncoded, UsageError } from "@holdfast/text";
 import { hasTemporal, isTemporalType, temporalOf, temporalTextOf } from "./temporal.ts";
 

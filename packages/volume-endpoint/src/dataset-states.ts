@@ -1,11 +1,7 @@
 /* The datasets of a volume as the planner of replication sees them. */
 import type { DatasetState, DatasetVersion, PartialReceive } from "@holdfast/environment";
-import {
-  type BookmarkInfo,
-  type Dataset,
-  type DatasetInfo,
-  MAIN_DATASET_NAME,
-} from "@holdfast/item-store/internal";
+import { type BookmarkInfo, type DatasetInfo, MAIN_DATASET_NAME } from "@holdfast/item-store/internal";
+import type { Dataset } from "@holdfast/datasets/internal";
 import { positionAfter } from "./key-position.ts";
 import type { EndpointMember } from "./endpoint-member.ts";
 

@@ -1,13 +1,13 @@
 import type { SignalOptions } from "@holdfast/environment";
 import type {
   CreateDatasetOptions,
-  Dataset,
   DatasetInfo,
   DatasetInfosOptions,
   DestroyDatasetOptions,
   SnapshotInfo,
   SnapshotOptions,
 } from "@holdfast/item-store";
+import type { Dataset } from "@holdfast/datasets";
 import type { Lock, LockOptions, TryLockOptions } from "@holdfast/lock-client";
 import type { ObjectStore, ObjectStoreOptions } from "@holdfast/object-store";
 import type { PartialStream, ReceiveOptions, Receiver } from "./receiver.ts";

@@ -6,16 +6,16 @@ import { COPY_MARK, type TransferStep } from "@holdfast/environment/internal";
 import {
   type ChangedEntry,
   type ChangesOptions,
-  type Dataset,
   type DatasetInfo,
+  isCollection,
   ITEM_VALUE_BYTES_MAX,
   LONG_VALUE_BYTES_MAX,
-  USER_KEY_BYTES_MAX,
-  USER_PROPERTIES_MAX,
-  isCollection,
   MAIN_DATASET_NAME,
   PLAIN_PROPERTIES,
+  USER_KEY_BYTES_MAX,
+  USER_PROPERTIES_MAX,
 } from "@holdfast/item-store/internal";
+import type { Dataset } from "@holdfast/datasets/internal";
 import {
   array,
   binary,

@@ -4,7 +4,8 @@
  * destroyed. So a base for the next transfer always exists.
  */
 import { type DatasetVersion, hasCode, type TransferStep, unlessError } from "@holdfast/environment/internal";
-import { BOOKMARKS_MAX, type Dataset } from "@holdfast/item-store/internal";
+import { BOOKMARKS_MAX } from "@holdfast/item-store/internal";
+import type { Dataset } from "@holdfast/datasets/internal";
 import { JOB_MARK_PREFIX } from "@holdfast/volume/internal";
 import { GONE } from "./endpoint-parts.ts";
 

@@ -10,7 +10,8 @@ import {
   utf8,
   type WantedObject,
 } from "@holdfast/environment/internal";
-import type { ChangesOptions, Dataset } from "@holdfast/item-store";
+import type { ChangesOptions } from "@holdfast/item-store";
+import type { Dataset } from "@holdfast/datasets";
 import { type KeptObject, parseObjectReference } from "@holdfast/object-store";
 import { storeInfo, type PlainStore } from "@holdfast/object-store/internal";
 import type { EndpointParts } from "./endpoint-parts.ts";

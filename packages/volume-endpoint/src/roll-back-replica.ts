@@ -1,6 +1,6 @@
 /* Undoes the changes that an unfinished run has made to a replica. The rollback may be interrupted and repeated. */
 import { copyMarkOf, type DatasetVersion } from "@holdfast/environment/internal";
-import type { Dataset } from "@holdfast/item-store";
+import type { Dataset } from "@holdfast/datasets";
 import { VolumeEndpointError } from "./endpoint-error.ts";
 
 /** See `VolumeCopyCalls.rollBack`. */

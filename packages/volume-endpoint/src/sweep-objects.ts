@@ -7,7 +7,8 @@
  * receive.
  */
 import { HoldfastError, type ObjectVersion, unlessError } from "@holdfast/environment/internal";
-import type { ChangedEntry, Dataset } from "@holdfast/item-store";
+import type { ChangedEntry } from "@holdfast/item-store";
+import type { Dataset } from "@holdfast/datasets";
 import { parseObjectReference, type PlainStore, type ReceivedMark } from "@holdfast/object-store/internal";
 import { type EndpointParts, GONE } from "./endpoint-parts.ts";
 import { givenStores } from "./given-stores.ts";

@@ -29,11 +29,11 @@ import {
 } from "@holdfast/environment/internal";
 import {
   checkDatasetName,
-  type Dataset,
   type DatasetInfo,
   isCollection,
   MAIN_DATASET,
 } from "@holdfast/item-store/internal";
+import type { Dataset } from "@holdfast/datasets/internal";
 import { NoSpaceError } from "@holdfast/volume";
 import { partialsOf, stateOf } from "./dataset-states.ts";
 import { collectionInMain, VolumeEndpointError } from "./endpoint-error.ts";

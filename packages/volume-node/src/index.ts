@@ -52,7 +52,7 @@ export { countSnapshots, LEFT_BEHIND, LEFT_BEHIND_NOTE } from "./left-behind.ts"
 export { checkListenAddress, DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
 export { makeVolume, makeVolumeBy, type MakeVolumeOptions } from "./make-volume.ts";
 export { makerPorts } from "./maker-ports.ts";
-export type { IndependenceOptions } from "@holdfast/item-store";
+export type { IndependenceOptions } from "@holdfast/datasets";
 export { isCachedFolder, type OpenedVolume } from "./node-member.ts";
 export { noticeLog, noticeOf } from "./notices.ts";
 export { hasExtension, type NamedPath, parsePath } from "./objects/file-names.ts";

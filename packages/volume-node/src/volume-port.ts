@@ -5,12 +5,8 @@
 import type { OpenedBlockDevice } from "@holdfast/block-device";
 import type { CheckOptions, CheckReport } from "@holdfast/check";
 import { optionsOf, signalOf, type SignalOptions } from "@holdfast/environment/internal";
-import {
-  type DatasetPort,
-  isCollection,
-  MemberItems,
-  MAIN_DATASET_NAME,
-} from "@holdfast/item-store/internal";
+import { type DatasetPort, isCollection, MAIN_DATASET_NAME } from "@holdfast/item-store/internal";
+import { MemberItems } from "@holdfast/datasets/internal";
 import type { Lock, LockOptions } from "@holdfast/lock-client";
 import { type CloseOptions, Member, type MemberCalls, ReadOnlyError } from "@holdfast/member/internal";
 import { Monitor, type Overview } from "@holdfast/monitoring";

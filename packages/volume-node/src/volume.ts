@@ -10,30 +10,32 @@ import {
 import type {
   AnyChange,
   BatchChanges,
+  DatasetOptions,
+  IndependenceOptions,
+  VolumeChange,
+  VolumeTransaction,
+} from "@holdfast/datasets";
+import type {
   CreateDatasetOptions,
   DatasetInfo,
   DatasetInfosOptions,
-  DatasetOptions,
   DestroyDatasetOptions,
-  IndependenceOptions,
   ItemOwner,
   RenameDatasetOptions,
   SnapshotInfo,
   SnapshotOptions,
-  VolumeChange,
-  VolumeTransaction,
 } from "@holdfast/item-store";
 import {
   Across,
   acrossStore,
   Dataset,
   DATASET_OPTIONS,
-  type DatasetPort,
   type Guard,
   MemberItems,
   portOf,
   UNGUARDED,
-} from "@holdfast/item-store/internal";
+} from "@holdfast/datasets/internal";
+import type { DatasetPort } from "@holdfast/item-store/internal";
 import type {
   LeaderOptions,
   ListLocksOptions,

@@ -1,5 +1,6 @@
 import { runInNewContext } from "node:vm";
-import type { Dataset, Entry } from "@holdfast/item-store";
+import type { Dataset } from "@holdfast/datasets";
+import type { Entry } from "@holdfast/item-store";
 import { afterAll, beforeEach, expect, test } from "vitest";
 import { removeMemoryDevice } from "@holdfast/block-device";
 import { makeVolume } from "../src/index.ts";

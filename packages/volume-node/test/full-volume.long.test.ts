@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { removeMemoryDevice } from "@holdfast/block-device";
 import { HoldfastError } from "@holdfast/environment";
-import type { Dataset } from "@holdfast/item-store";
+import type { Dataset } from "@holdfast/datasets";
 import { makeVolume, type Volume } from "../src/index.ts";
 import { afterEach, expect, test } from "vitest";
 import { openPatientVolume } from "./patient-volume.ts";

@@ -1,5 +1,5 @@
 import { getEventListeners } from "node:events";
-import type { Dataset } from "@holdfast/item-store";
+import type { Dataset } from "@holdfast/datasets";
 import { keepDefaultTimes, useWorkplace, VOLUME_BYTES } from "@holdfast/workplace";
 import { expect, test } from "vitest";
 import { makeVolume, type Volume } from "../src/index.ts";

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Dataset } from "@holdfast/item-store";
+import type { Dataset } from "@holdfast/datasets";
 
 /**
  * Writes keys under "busy/" until the log has lost a position. The pauses let watchers keep up. No watcher may run in the member of `items`,

@@ -6,7 +6,8 @@
 import { FREE_SPACE_FORMAT, QuarantineValue } from "@holdfast/alloc-extent/internal";
 import { TREE_NODE_FORMAT } from "@holdfast/btree/internal";
 import { Acceptance } from "@holdfast/compaction";
-import { JournalEntryHeader, JournalRegion, LogRow, CatalogEntry } from "@holdfast/item-store/internal";
+import { JournalEntryHeader, JournalRegion, LogRow } from "@holdfast/item-store/internal";
+import { CatalogEntry } from "@holdfast/datasets/internal";
 import { OBJECT_TREE_FORMATS } from "@holdfast/object-store/internal";
 import { CacheNote, ObjectNote } from "@holdfast/on-demand/internal";
 import { QUORUM_FORMATS } from "@holdfast/quorum/internal";

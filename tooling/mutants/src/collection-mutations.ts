@@ -323,7 +323,7 @@ export const COLLECTION_MUTATIONS: readonly Mutation[] = [
     omission: "a query goes on with the items that it has read before a wait",
     edits: [
       {
-        file: "packages/item-store/src/handles/present-items.ts",
+        file: "packages/datasets/src/calls/present-items.ts",
         text: "return this.#giveUp(result);",
         replacement: "return result;",
       },

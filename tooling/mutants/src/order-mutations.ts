@@ -108,7 +108,7 @@ export const ORDER_MUTATIONS: readonly Mutation[] = [
     omission: "a write that the lane declines gives up its place before the general way has ended",
     edits: [
       {
-        file: "packages/item-store/src/handles/lane-writes.ts",
+        file: "packages/datasets/src/calls/lane-writes.ts",
         text: "? otherwise() :",
         replacement: "? void otherwise() :",
       },

@@ -5,6 +5,7 @@ import * as blockDevice from "@holdfast/block-device/internal";
 import * as btree from "@holdfast/btree/internal";
 import * as datasetEndpoints from "@holdfast/dataset-endpoints/internal";
 import * as fuse from "@holdfast/fuse/internal";
+import * as datasets from "@holdfast/datasets/internal";
 import * as itemStore from "@holdfast/item-store/internal";
 import { connectLocks, LockClient, NamedLockClient } from "@holdfast/lock-client";
 import { LockRange } from "@holdfast/lock-protocol";
@@ -435,7 +436,7 @@ describe("item-store", async () => {
   };
   testRefusals(calls);
   testForgotten(
-    itemStore,
+    { ...itemStore, ...datasets },
     calls,
     `
     PagedWatcher hasEndedAtSignal logKey parsePosition CallMeter addTallies byCallKind callsIn tallyBetween
@@ -462,6 +463,8 @@ describe("item-store", async () => {
     isCopySnapshot isUnreadableJournal DecodedWatcher isCollection takeReadView
     beginningAgain missingValueIn buildKeysOf checkKeepable isValuesMark
     DatasetPort copyOf pastOf watchDataset writeChanges collectionRefusal namesMark sparedBlocksMax
+    DatasetExistence PortReads TransactionAttempt VisitedRows apply cancelled checkMarkKept checkTextOrBytes
+    countOf digitsOf encodeBytes existenceOf isMinusZero readEach sumOf writeDuring
     AliveTally CommitDeadlines DatasetGates DeletedStretches GroupCommit IdPools JournalSize Lifetimes LogReader LogWriter ManifestRefresh Memtables
     MergePace NameQueues OpenSegments Past ReadView Reads Reaper ScanPace SegmentLookup ShortPass SparedSegments StaleRetry Wakes Walk acquireAll
     bytesOfName checkedSizeBytes datasetOfGate hasEnded inKeyOrder inSameReadView incremented isSameValue isSmallVolume itemsOfResult outlasts

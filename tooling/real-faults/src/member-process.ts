@@ -7,7 +7,7 @@
  */
 import { readSync } from "node:fs";
 import { setImmediate as turn, setTimeout as sleep } from "node:timers/promises";
-import { incrementTogether, portOf, withDurability, writeByLane } from "@holdfast/item-store/internal";
+import { incrementTogether, portOf, withDurability, writeByLane } from "@holdfast/datasets/internal";
 import { type Dataset, HoldfastError, type Logger, openVolume } from "holdfast";
 import { type Answer, COUNT_KEY, type MemberNews, type Order, OWN_KEYS } from "./member-protocol.ts";
 

@@ -45,9 +45,7 @@ export {
   DatasetDestroyedError,
   DatasetError,
   DatasetReadOnlyError,
-  SupersededError,
   DatasetStateError,
-  DecodingError,
   JournalDamagedError,
   JournalLostError,
   JournalWriteError,
@@ -58,10 +56,12 @@ export {
   SnapshotError,
   SpaceFragmentedError,
   StoreClosedError,
+  SupersededError,
   TransactionTooLargeError,
   ValueTooLongError,
   WatchExpiredError,
 } from "@holdfast/item-store";
+export { DecodingError } from "@holdfast/datasets";
 export {
   DeadlockError,
   LockError,

@@ -1,7 +1,8 @@
 /* Adds to a draft what the owner has sent since the draft's moment, so that a hand-over stops the writes only briefly. */
 import { isDeepStrictEqual } from "node:util";
 import { hasCode } from "@holdfast/environment/internal";
-import { COLLECTION_DEFINITIONS, type Dataset, portOf, writeBanOf } from "@holdfast/item-store/internal";
+import { COLLECTION_DEFINITIONS, writeBanOf } from "@holdfast/item-store/internal";
+import { type Dataset, portOf } from "@holdfast/datasets/internal";
 import type { Member } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { ChangedDataset } from "@holdfast/volume/internal";

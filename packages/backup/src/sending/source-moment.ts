@@ -1,6 +1,7 @@
 /* A moment that the server holds for a sender, until the order ends. */
 import { encodeJson } from "@holdfast/environment/internal";
-import { Dataset, DatasetPort } from "@holdfast/item-store/internal";
+import { Dataset } from "@holdfast/datasets/internal";
+import { DatasetPort } from "@holdfast/item-store/internal";
 import type { BackupParts, Member } from "@holdfast/member/internal";
 import type { KeptObject } from "@holdfast/object-store";
 import {

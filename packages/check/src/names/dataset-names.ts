@@ -1,8 +1,8 @@
 /* Turns keys of segments into datasets, users' keys and snapshots. */
 import { ASIDE_LEVEL, datasetOf, groupCutOf, Manifest } from "@holdfast/compaction/internal";
 import { isError, U64_MAX, utf8 } from "@holdfast/environment/internal";
+import { CatalogEntry } from "@holdfast/datasets/internal";
 import {
-  CatalogEntry,
   datasetRange,
   hasUserKey,
   ItemsAtRest,

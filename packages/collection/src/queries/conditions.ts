@@ -1,7 +1,7 @@
 /* Checks the conditions of `where`, and turns each into a test of a cell. They keep no object of the program that it could change. */
 import { types } from "node:util";
 import { checkText, optionsOf, wrongType } from "@holdfast/environment/internal";
-import { isPlain, kindOf, placeOf } from "@holdfast/item-store/internal";
+import { isPlain, kindOf, placeOf } from "@holdfast/datasets/internal";
 import { Cell, CellMap, compareCells, NULL, TEXT, UNORDERED } from "../cell.ts";
 import { elementsAt } from "../field-paths.ts";
 import { checkedLater } from "../options.ts";

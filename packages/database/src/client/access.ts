@@ -16,7 +16,7 @@ import type {
   Writes,
 } from "@holdfast/collection";
 import { type Gathering, hasCode, KIB } from "@holdfast/environment/internal";
-import type { AnyDataset, TransactionPart } from "@holdfast/item-store";
+import type { AnyDataset, TransactionPart } from "@holdfast/datasets";
 import { fixedAccess, joinedAccess } from "../collection/access.ts";
 import { readsOver, storeOver, writesOver } from "../collection/called-store.ts";
 import { type Boundary, plainCalls } from "../collection/calls.ts";

@@ -1,13 +1,12 @@
 /* Opens the collections of a client. */
 import type { RecordWriter } from "@holdfast/collection";
 import { hasCode, signalOf, type SignalOptions } from "@holdfast/environment/internal";
+import { AnyDataset, type TransactionPart } from "@holdfast/datasets/internal";
 import {
-  AnyDataset,
   COLLECTION_DEFINITIONS,
   COLLECTION_PROPERTIES,
   type DatasetInfo,
   isCollection,
-  type TransactionPart,
 } from "@holdfast/item-store/internal";
 import { CallChecks, type Surroundings } from "@holdfast/mistakes";
 import { unlessCode } from "@holdfast/platform-node/internal";

@@ -4,10 +4,10 @@ import { endsWithin, settling, signalOf, type SignalOptions } from "@holdfast/en
 import {
   Across,
   type AttemptGuard,
-  AttemptWeight,
   type IndependenceOptions,
   type VolumeTransaction,
-} from "@holdfast/item-store/internal";
+} from "@holdfast/datasets/internal";
+import { AttemptWeight } from "@holdfast/item-store/internal";
 import { guardOf, type HandleGuard } from "@holdfast/mistakes";
 import { nodeClock } from "@holdfast/platform-node";
 import {

@@ -1,6 +1,6 @@
 /* The handles that a client has beyond those of the package `remote`. */
 import type { IndexDeclarations, KnownIndexes, RecordWriter } from "@holdfast/collection";
-import type { VolumeTransaction } from "@holdfast/item-store";
+import type { VolumeTransaction } from "@holdfast/datasets";
 import type { Collection } from "../collection/types.ts";
 import type { LaterWork } from "../transactions/later-work.ts";
 import type { JOIN } from "../transactions/transaction-types.ts";

@@ -10,16 +10,15 @@ import type {
   Writes as ItemWrites,
 } from "@holdfast/collection";
 import { checkLive, Mutex, type MaybePromise } from "@holdfast/environment/internal";
+import type { DatasetPort, TransactionPort } from "@holdfast/item-store/internal";
 import {
-  type DatasetPort,
   type DatasetReadView,
   keyCallsOf,
   MemberItems,
   type PresentItems,
   readPresent,
   takeReadView,
-  type TransactionPort,
-} from "@holdfast/item-store/internal";
+} from "@holdfast/datasets/internal";
 import { optionalRead } from "@holdfast/mistakes";
 import { optionalToAwait } from "../calls/call-errors.ts";
 import { withinCall } from "../calls/within-call.ts";

@@ -1,15 +1,12 @@
 /* The ports of a collection over the calls that clients and commands send to a member. It does not load the code of collections. */
 import type { CollectionStore, Item, Reads, Subject, Writes } from "@holdfast/collection";
 import { cancellable, checkLive, type SignalOptions } from "@holdfast/environment/internal";
+import { type AnyDataset, decodeKey, type Snapshot, type TransactionPart } from "@holdfast/datasets/internal";
 import {
-  type AnyDataset,
   COLLECTION_DEFINITIONS,
   COLLECTION_EDITION,
-  decodeKey,
   type Entry,
   type ItemLifetime,
-  type Snapshot,
-  type TransactionPart,
 } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { storeRangeOf } from "../items/key-bounds.ts";

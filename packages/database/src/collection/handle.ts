@@ -20,7 +20,8 @@ import {
   type WriteAccess,
 } from "@holdfast/collection";
 import { optionsOf, signalOf } from "@holdfast/environment/internal";
-import { type Codec, DecodedWatcher, type Watcher, type WatchEvent } from "@holdfast/item-store/internal";
+import type { Codec } from "@holdfast/datasets/internal";
+import { DecodedWatcher, type Watcher, type WatchEvent } from "@holdfast/item-store/internal";
 import { asMigration, outsideBodies } from "@holdfast/mistakes";
 import { type KeyWatchOptions, WATCH_OPTIONS } from "../items/items.ts";
 import { repeatAfter } from "../calls/remedies.ts";

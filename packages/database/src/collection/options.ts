@@ -8,7 +8,7 @@ import {
   optionsOf,
   wrongType,
 } from "@holdfast/environment/internal";
-import { isPlain, kindOf, placeOf } from "@holdfast/item-store/internal";
+import { isPlain, kindOf, placeOf } from "@holdfast/datasets/internal";
 import { checkedLater, DURABILITY_OPTIONS } from "../calls/options.ts";
 import type { CollectionDeclaration, CollectionsOptions } from "./types.ts";
 

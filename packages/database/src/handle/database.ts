@@ -1,6 +1,6 @@
 /* The handle that `open` returns: the dataset "main", and the calls on the whole location. */
 import type { CollectionRehearsal, IndexDeclarations } from "@holdfast/collection";
-import { refusalOf } from "@holdfast/item-store/internal";
+import { refusalOf } from "@holdfast/datasets/internal";
 import { outsideBodies } from "@holdfast/mistakes";
 import type { DatabaseStatus } from "@holdfast/monitoring";
 import { unlessCode } from "@holdfast/platform-node/internal";

@@ -7,13 +7,8 @@ import {
   optionsOf,
   wrongType,
 } from "@holdfast/environment/internal";
-import {
-  checkChangeFields,
-  checkLifetime,
-  type EncodedChange,
-  hasValidEnd,
-  isPermanent,
-} from "@holdfast/item-store/internal";
+import { checkChangeFields, checkLifetime, hasValidEnd, isPermanent } from "@holdfast/item-store/internal";
+import type { EncodedChange } from "@holdfast/datasets/internal";
 import {
   checkedLater,
   COUNT_OPTIONS,

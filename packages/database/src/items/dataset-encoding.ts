@@ -3,7 +3,8 @@
  * every program opens `main`, also one that only takes locks and leaves the items to scripts.
  */
 import { HoldfastError } from "@holdfast/environment";
-import { type DatasetIdentity, type DatasetPort, MemberItems } from "@holdfast/item-store/internal";
+import type { DatasetIdentity, DatasetPort } from "@holdfast/item-store/internal";
+import { MemberItems } from "@holdfast/datasets/internal";
 import {
   ENCODING_PROPERTY,
   EncodingRecord,

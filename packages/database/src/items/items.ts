@@ -23,25 +23,27 @@ import {
   type AllocateIdsOptions,
   type Bytes,
   checkIdCount,
-  type Codec,
-  decodeEntry,
-  decodeKey,
-  decodeLent,
-  decodeWatcher,
   type Durability,
   encodeChanges,
-  type EncodedEntry,
-  encodeWith,
   type Entry,
-  expectationOf,
   IDS_OPTIONS,
   type ItemLifetime,
-  MemberItems,
   pastOf,
   type SnapshotInfo,
   type Watcher,
   type WatchEvent,
 } from "@holdfast/item-store/internal";
+import {
+  type Codec,
+  decodeEntry,
+  decodeKey,
+  decodeLent,
+  decodeWatcher,
+  type EncodedEntry,
+  encodeWith,
+  expectationOf,
+  MemberItems,
+} from "@holdfast/datasets/internal";
 import { pendingCalls } from "@holdfast/memory-budget";
 import { outsideMigration, refusalInMigration } from "@holdfast/mistakes";
 import {

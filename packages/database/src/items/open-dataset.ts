@@ -6,13 +6,12 @@ import { cancellable } from "@holdfast/environment/internal";
 import {
   COLLECTION_PROPERTIES,
   collectionRefusal,
-  type DatasetPort,
-  MemberItems,
   type DatasetIdentity,
+  type DatasetPort,
   type DatasetProperties,
   isCollection,
-  type Mistake,
 } from "@holdfast/item-store/internal";
+import { MemberItems, type Mistake } from "@holdfast/datasets/internal";
 import { CallChecks, isInMigration } from "@holdfast/mistakes";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { encodingOf } from "@holdfast/values";

@@ -11,22 +11,24 @@ import {
   copyOf,
   type DatasetPort,
   type DatasetScanOptions,
-  decodeEntry,
-  decodeKey,
-  decodeValue,
-  decodeValues,
-  type EncodedEntry,
   type Entry,
   itemsOf,
-  MemberItems,
   type Pages,
   pastOf,
-  refusalOf,
   type SnapshotInfo,
   type SnapshotPort,
   type WantedBase,
   wantedSnapshot,
 } from "@holdfast/item-store/internal";
+import {
+  decodeEntry,
+  decodeKey,
+  decodeValue,
+  decodeValues,
+  type EncodedEntry,
+  MemberItems,
+  refusalOf,
+} from "@holdfast/datasets/internal";
 import type { Lasting, Membership } from "@holdfast/volume-node";
 import { equalBytes } from "@holdfast/wire-format/internal";
 import { keysOf, requireKey } from "./arguments.ts";

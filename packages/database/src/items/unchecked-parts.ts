@@ -1,4 +1,4 @@
-import type { Codec } from "@holdfast/item-store/internal";
+import type { Codec } from "@holdfast/datasets/internal";
 import type { ItemsParts } from "../transactions/transaction-types.ts";
 
 /** The parts of a handle that an adapter uses. It has the encoding that it names, and no checks. */

@@ -27,16 +27,12 @@ import {
 import {
   type Bytes,
   type Change,
-  checkStep,
-  type Codec,
   CommitQueueFullError,
   type Counted,
   type DatasetPort,
   type DatasetScanOptions,
   deletedRangeOf,
   deleteRange,
-  type Expected,
-  incrementTogether,
   type ItemLifetime,
   type ItemRangeOptions,
   type Pages,
@@ -45,8 +41,14 @@ import {
   WEIGHT_BYTES,
   WEIGHTS,
   writeChanges,
-  writeByLane,
 } from "@holdfast/item-store/internal";
+import {
+  checkStep,
+  type Codec,
+  type Expected,
+  incrementTogether,
+  writeByLane,
+} from "@holdfast/datasets/internal";
 import { ReadOnlyError } from "@holdfast/member";
 import { memoryBudget, RUNNING_CALLS_MAX } from "@holdfast/memory-budget";
 import type { Work } from "@holdfast/volume-node";

@@ -1,6 +1,7 @@
 /* Finds the limit of a dataset that is being opened, or gives it one. A dataset without a ledger has none, and costs nothing more. */
 import { hasCode } from "@holdfast/environment/internal";
-import { type Codec, isDatasetName } from "@holdfast/item-store/internal";
+import type { Codec } from "@holdfast/datasets/internal";
+import { isDatasetName } from "@holdfast/item-store/internal";
 import { encodingOf } from "@holdfast/values";
 import { type ItemsOptions } from "../calls/options.ts";
 import { CallLine } from "../order/call-line.ts";

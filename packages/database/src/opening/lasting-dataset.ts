@@ -22,8 +22,8 @@ import {
   pagesOf,
   scanOptionsOf,
   writeChanges,
-  writeByLane,
 } from "@holdfast/item-store/internal";
+import { writeByLane } from "@holdfast/datasets/internal";
 import {
   FIRST_SIZE_BYTES,
   type Lasting,

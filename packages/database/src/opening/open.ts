@@ -2,7 +2,7 @@
 import { hasCode, optionsOf } from "@holdfast/environment/internal";
 import { isUnfinishedCopy } from "@holdfast/monitoring";
 import { capPathOf, FIRST_SIZE_BYTES, recordCap, VOLUME_OPTIONS } from "@holdfast/volume-node";
-import { MemberItems } from "@holdfast/item-store/internal";
+import { MemberItems } from "@holdfast/datasets/internal";
 import { BackupOption } from "../backup/backup-option.ts";
 import { outcomeOfCall } from "../calls/call-errors.ts";
 import { Database } from "../handle/database.ts";

@@ -5,7 +5,7 @@
  * a map, whose JSON is a list of pairs. So such a value waits for format 8, and a handle with "json" refuses to read it.
  */
 import { messageOf, wrongType } from "@holdfast/environment/internal";
-import { encodeUserJson } from "@holdfast/item-store/internal";
+import { encodeUserJson } from "@holdfast/datasets/internal";
 import type { Decode } from "@holdfast/job-queue/internal";
 import {
   checkFormat,

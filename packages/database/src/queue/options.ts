@@ -16,12 +16,8 @@ import {
   textUpTo,
   wrongType,
 } from "@holdfast/environment/internal";
-import {
-  ABORT_OPTIONS,
-  type AbortOptions,
-  mistakeInDuration,
-  refusalOf,
-} from "@holdfast/item-store/internal";
+import { ABORT_OPTIONS, type AbortOptions } from "@holdfast/item-store/internal";
+import { mistakeInDuration, refusalOf } from "@holdfast/datasets/internal";
 import {
   ID_LENGTH_MAX,
   JOB_STATES,

@@ -13,12 +13,8 @@ import {
   signalOf,
   type SignalOptions,
 } from "@holdfast/environment/internal";
-import {
-  type Durability,
-  hasEndedAtSignal,
-  type TextReads,
-  textReadsOf,
-} from "@holdfast/item-store/internal";
+import { type Durability, hasEndedAtSignal, type TextReads } from "@holdfast/item-store/internal";
+import { textReadsOf } from "@holdfast/datasets/internal";
 import {
   type Ask,
   cleanQueue,

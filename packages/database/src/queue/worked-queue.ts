@@ -1,5 +1,5 @@
 /* A worker's access to its queue. If the queue is destroyed, the worker continues with the next queue of the same name. */
-import { decodeValues } from "@holdfast/item-store/internal";
+import { decodeValues } from "@holdfast/datasets/internal";
 import { type Ask, QUEUES_DATASET } from "@holdfast/job-queue/internal";
 import { unlessCode } from "@holdfast/platform-node/internal";
 import { openOwnItems } from "../items/open-dataset.ts";

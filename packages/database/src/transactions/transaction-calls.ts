@@ -9,9 +9,11 @@ import {
   decodeKey,
   decodeLent,
   decodeValues,
-  deletedRangeOf,
   type EncodedEntry,
   encodeWith,
+} from "@holdfast/datasets/internal";
+import {
+  deletedRangeOf,
   type Entry,
   type PutOptions,
   type TransactionPort,

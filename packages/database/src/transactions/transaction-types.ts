@@ -1,12 +1,11 @@
 /* The interfaces between a transaction and its participants: datasets, their limits, and queues. */
 import type { SignalOptions } from "@holdfast/environment";
+import type { Codec, EncodedEntry } from "@holdfast/datasets/internal";
 import type {
-  Codec,
-  DatasetPort,
   DatasetIdentity,
+  DatasetPort,
   Durability,
   EnclosedCall,
-  EncodedEntry,
   ItemLifetime,
 } from "@holdfast/item-store/internal";
 import type { CallChecks } from "@holdfast/mistakes";

@@ -8,7 +8,7 @@ import {
   readIndexes,
   type Writes,
 } from "@holdfast/collection";
-import type { Dataset } from "@holdfast/item-store";
+import type { Dataset } from "@holdfast/datasets";
 import { PRESENT_FORMAT, STRUCTURED } from "@holdfast/values";
 import { expect } from "vitest";
 import { storeOver, subjectOf } from "../../src/collection/called-store.ts";

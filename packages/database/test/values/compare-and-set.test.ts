@@ -1,7 +1,7 @@
 /* `compareAndSet` where one value has several forms in bytes. */
 import { join } from "node:path";
 import { deserialize, serialize } from "node:v8";
-import type { Codec } from "@holdfast/item-store";
+import type { Codec } from "@holdfast/datasets";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder, useWorkplace } from "@holdfast/workplace";
 import { describe, expect, test } from "vitest";

@@ -3,7 +3,7 @@ import { EventEmitter, once } from "node:events";
 import { join } from "node:path";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { newFolder, useWorkplace } from "@holdfast/workplace";
-import { HANDLES } from "@holdfast/item-store/internal";
+import { HANDLES } from "@holdfast/datasets/internal";
 import { describe, expect, onTestFinished, test } from "vitest";
 import type { OpenOptions } from "../../src/index.ts";
 import { all, clientHere, openHere, rawText } from "../stage.ts";

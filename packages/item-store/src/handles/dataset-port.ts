@@ -33,7 +33,6 @@ import { isWaiting, type ScanAttempt } from "../scans/short-scan.ts";
 import type { Bytes, Change, Entry } from "../types/items.ts";
 import type { ItemLifetime } from "../types/lifetimes.ts";
 import type { Durability, Operation } from "../types/operation.ts";
-import type { ValueGate } from "../values/value-gate.ts";
 import { encodeChanges } from "../writing/write-size.ts";
 import { type DatasetExistence, duringAll, existenceOf } from "./existence.ts";
 import { pendingCalls, WEIGHTS } from "../metering/pending-calls.ts";
@@ -43,6 +42,12 @@ import { hasRange, type ScanPlan } from "./scan-options.ts";
 import { isLive, type LiveItemStore, type ReadOnlyItemStore } from "./stores.ts";
 import { unchangingPages } from "./unchanging-scan.ts";
 import { MAIN_DATASET } from "../keys/dataset-names.ts";
+
+/** Holds back the first value that a handle finds, until the handle knows how to decode it. */
+export interface ValueGate {
+  isClosed(): boolean;
+  open(signal: AbortSignal | undefined): Promise<void>;
+}
 
 /**
  * What a handle may do with the items. A collection has three kinds of handles:

@@ -57,16 +57,12 @@ export interface LiveItemStore extends StoreCalls {
   tryAtOneMoment<T>(reads: () => T): T | undefined;
   scanLiving(scan: Omit<Scan, "isLiving">): AsyncGenerator<readonly ScanItem[]>;
   tryScanLiving(scan: ShortScan): ScanAttempt;
-  /** @internal */
   trustingTransaction<T>(
     run: (tx: TrustingTransaction) => Promise<T>,
     signal: AbortSignal | undefined,
   ): Promise<T>;
-  /** @internal */
   takeReadView(range: KeyRange, signal: AbortSignal | undefined): Promise<ReadViewReader>;
-  /** @internal */
   holdCaches(): Cancel;
-  /** @internal */
   awaitMerges(signal: AbortSignal | undefined): Promise<void>;
   spare(manifest: { readonly view: ItemStoreManifestView }, range: KeyRange): Promise<Cancel>;
 

@@ -3,7 +3,7 @@
  * fail once a server has changed the volume.
  */
 import { BLOCK_BYTES, hexId, SILENT_LOGGER } from "@holdfast/environment/internal";
-import type { Dataset } from "@holdfast/item-store";
+import type { Dataset } from "@holdfast/datasets";
 import type { ObjectKeep } from "../objects/object-keep.ts";
 import type { BackupOptions } from "../backup/backup-types.ts";
 import type { FixedDataset, VolumeContent } from "../backup/volume-moment.ts";

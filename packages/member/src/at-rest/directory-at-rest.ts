@@ -1,7 +1,8 @@
 /*
  * The datasets of a volume that no process has open.
  */
-import { type DatasetDirectory, type DatasetStore, ItemCatalog } from "@holdfast/item-store/internal";
+import type { DatasetDirectory } from "@holdfast/item-store/internal";
+import { type DatasetStore, ItemCatalog } from "@holdfast/datasets/internal";
 import { type DatasetTree, findPage, findRequestOf, joinPages, listPage } from "@holdfast/volume/internal";
 import { refuseAtOnce } from "./item-store-at-rest.ts";
 

@@ -3,13 +3,13 @@
  */
 import { checkLive, errorClass, type ErrorClass, type ErrorOf } from "@holdfast/environment/internal";
 import type {
+  DatasetDirectory,
   ItemsAtRest,
   Past,
   ScanItem,
   ScanOptions,
-  DatasetDirectory,
-  DatasetStore,
 } from "@holdfast/item-store/internal";
+import type { DatasetStore } from "@holdfast/datasets/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
 
 /** A write was attempted on a volume that is open for reading only. */

@@ -21,16 +21,15 @@ import {
   unlessError,
 } from "@holdfast/environment/internal";
 import {
+  type DatasetInfo,
+  type DatasetInfosOptions,
+  type DatasetPort,
   ItemsAtRest,
   ReadCacheBudget,
   type ReadCacheLimits,
   salvageJournal,
-  Catalog,
-  type Dataset,
-  type DatasetInfo,
-  type DatasetInfosOptions,
-  type DatasetPort,
 } from "@holdfast/item-store/internal";
+import { Catalog, type Dataset } from "@holdfast/datasets/internal";
 import {
   type CommitRecord,
   findCurrentRecord,

@@ -3,8 +3,8 @@
  * member, so a killed backup leaves nothing behind.
  */
 import { checkLive, unlessError } from "@holdfast/environment/internal";
+import type { Dataset } from "@holdfast/datasets/internal";
 import {
-  type Dataset,
   type DatasetInfo,
   SNAPSHOT_DATASETS_MAX,
   type SnapshotInfo,

@@ -12,14 +12,13 @@ import {
   datasetOf,
   type DatasetProperties,
   DatasetReadOnlyError,
-  type DatasetStore,
   type DestroyDatasetOptions,
-  ItemCatalog,
   MAIN_DATASET,
   type OpenedDataset,
   type RenameDatasetOptions,
   writeBanOf,
 } from "@holdfast/item-store/internal";
+import { type DatasetStore, ItemCatalog } from "@holdfast/datasets/internal";
 import {
   AllocateIdsRequest,
   CARRIED_PER_MESSAGE,

@@ -4,7 +4,8 @@
  * Each dataset is sent as its snapshots in their order, followed by its current state. No other member may write meanwhile.
  */
 import { type DatasetVersion, HoldfastError, type TransferStep } from "@holdfast/environment/internal";
-import type { BookmarkInfo, Dataset, SnapshotInfo } from "@holdfast/item-store";
+import type { BookmarkInfo, SnapshotInfo } from "@holdfast/item-store";
+import type { Dataset } from "@holdfast/datasets";
 import {
   changesOf,
   FrameReader,

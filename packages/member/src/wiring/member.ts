@@ -22,20 +22,22 @@ import {
   type AnyChange,
   type BatchChanges,
   Catalog,
-  type CreateDatasetOptions,
   type Dataset,
+  type MemberItems,
+  UNGUARDED,
+  type VolumeChange,
+  type VolumeTransaction,
+} from "@holdfast/datasets/internal";
+import {
+  type CreateDatasetOptions,
   type DatasetInfo,
   type DatasetInfosOptions,
   type DestroyDatasetOptions,
   isShortOfSpace,
   type ItemOwner,
-  type MemberItems,
   type RenameDatasetOptions,
   type SnapshotInfo,
   type SnapshotOptions,
-  UNGUARDED,
-  type VolumeChange,
-  type VolumeTransaction,
 } from "@holdfast/item-store/internal";
 import type { ItemStore } from "@holdfast/sharing";
 import { checkLockLease } from "@holdfast/lock-client/internal";

@@ -1,7 +1,7 @@
 import { MIB } from "@holdfast/environment/internal";
 import { readSuper, VOLUME_FORMAT_HASH } from "@holdfast/volume";
 import { expect, test } from "vitest";
-import { type Dataset } from "@holdfast/item-store/internal";
+import type { Dataset } from "@holdfast/datasets/internal";
 import { VolumeAtRest } from "../../src/internal.ts";
 import { listed, sleep, withPast } from "../snapshots/past-rig.ts";
 import { MemberWorld, textOf } from "../world/member-world.ts";

@@ -1,6 +1,6 @@
 /* Resting members of a volume in the page cache, and stories in which one of them could read a stale value. */
 import { type BlockDevice, deviceWith, DONE, MIB } from "@holdfast/environment/internal";
-import { portOf, readPresent } from "@holdfast/item-store/internal";
+import { portOf, readPresent } from "@holdfast/datasets/internal";
 import { MemorySharedFiles } from "@holdfast/memory-ports";
 import type { Dataset } from "../../src/index.ts";
 import { EventLoop } from "../world/event-loop.ts";

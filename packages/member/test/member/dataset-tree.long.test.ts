@@ -1,7 +1,7 @@
 import { MIB } from "@holdfast/environment/internal";
 import { datasetRange } from "@holdfast/item-store";
 import { expect, test } from "vitest";
-import { Catalog } from "@holdfast/item-store/internal";
+import { Catalog } from "@holdfast/datasets/internal";
 import { readSuper, VOLUME_FORMAT_HASH } from "@holdfast/volume/internal";
 import { type Member, VolumeAtRest } from "../../src/internal.ts";
 import { MemberWorld, type TestMember, textOf } from "../world/member-world.ts";

@@ -2,7 +2,7 @@
  * Members that have a timer only while they wait for something (docs/internals/protocols/election.md).
  */
 import { deviceWith, UNKNOWN_PROCESS } from "@holdfast/environment/internal";
-import type { Dataset } from "@holdfast/item-store";
+import type { Dataset } from "@holdfast/datasets";
 import { importMutant } from "@holdfast/mutants";
 import { DEFAULT_MEMBER_TIMING } from "@holdfast/volume/internal";
 import { describe, expect, test } from "vitest";

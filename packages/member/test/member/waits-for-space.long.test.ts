@@ -2,7 +2,7 @@
  * A large write waits for space on a full volume, and the server's rounds of reclaiming are slow: the flush of one member never ends.
  */
 import { deviceWith, MIB, sleep } from "@holdfast/environment/internal";
-import type { Dataset } from "@holdfast/item-store";
+import type { Dataset } from "@holdfast/datasets";
 import { importMutant } from "@holdfast/mutants";
 import { expect, test } from "vitest";
 import { MemberWorld, textOf } from "../world/member-world.ts";

@@ -1,6 +1,7 @@
 /* A process is stopped at each step of its writes until it is evicted. Each write must then count once, with its own result. */
 import { sleep } from "@holdfast/environment";
-import { planOf, portOf } from "@holdfast/item-store/internal";
+import { planOf } from "@holdfast/item-store/internal";
+import { portOf } from "@holdfast/datasets/internal";
 import type { Dataset } from "../../src/index.ts";
 import { textOf } from "../world/member-world.ts";
 import { Stage } from "./stage.ts";

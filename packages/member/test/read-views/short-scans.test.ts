@@ -1,4 +1,4 @@
-import type { Dataset } from "@holdfast/item-store";
+import type { Dataset } from "@holdfast/datasets";
 import { expect, test } from "vitest";
 import { followed } from "../served/followers.ts";
 import { textOf } from "../world/member-world.ts";

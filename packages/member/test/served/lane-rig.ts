@@ -1,13 +1,7 @@
 /* A crowd whose members write by the lane, with a hand on each lane's socket. */
 import { type ByteStream, invariant, type MemberSockets, utf8 } from "@holdfast/environment/internal";
-import {
-  decodeRequest,
-  encodeRequest,
-  incrementTogether,
-  LANE_SECRET_BYTES,
-  portOf,
-  writeByLane,
-} from "@holdfast/item-store/internal";
+import { decodeRequest, encodeRequest, LANE_SECRET_BYTES } from "@holdfast/item-store/internal";
+import { incrementTogether, portOf, writeByLane } from "@holdfast/datasets/internal";
 import type { Dataset } from "../../src/index.ts";
 import { MemberWorld, type TestOptions } from "../world/member-world.ts";
 import { type Contender, Crowd } from "./crowd.ts";

@@ -1,4 +1,5 @@
-import { portOf, runAttempts, TransactionPort } from "@holdfast/item-store/internal";
+import { portOf } from "@holdfast/datasets/internal";
+import { runAttempts, TransactionPort } from "@holdfast/item-store/internal";
 import { HEAD_KEY } from "@holdfast/job-queue/internal";
 import { expect, test } from "vitest";
 import { textOf } from "../world/member-world.ts";

@@ -1,6 +1,7 @@
 /* The moments of a continuous backup, with a sender that applies them to a map. */
 import { MIB } from "@holdfast/environment/internal";
-import { Dataset, DatasetPort } from "@holdfast/item-store/internal";
+import { Dataset } from "@holdfast/datasets/internal";
+import { DatasetPort } from "@holdfast/item-store/internal";
 import {
   BACKUP_SNAPSHOT,
   backupBookmarkName,

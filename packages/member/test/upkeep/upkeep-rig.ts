@@ -7,7 +7,7 @@ import {
   VOLUME_FORMAT_HASH,
   type VolumeCommit,
 } from "@holdfast/volume/internal";
-import { type Dataset } from "@holdfast/item-store/internal";
+import type { Dataset } from "@holdfast/datasets/internal";
 import { type MemberCalls, openReadOnly } from "../../src/internal.ts";
 import { MemberWorld } from "../world/member-world.ts";
 

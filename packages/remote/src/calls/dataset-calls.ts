@@ -3,11 +3,10 @@ import {
   type DatasetInfo,
   type DatasetProperties,
   IDS_PER_CALL_MAX,
-  MemberItems,
-  portOf,
   propertiesOf as checkedProperties,
   VALUES_PROPERTY,
 } from "@holdfast/item-store/internal";
+import { MemberItems, portOf } from "@holdfast/datasets/internal";
 import { VolumeSpace, VolumeStatfs } from "@holdfast/volume/internal";
 import { bool, type Kind, openMessage, optional, uint53, uint64 } from "@holdfast/wire-format/internal";
 import { needsDisk } from "../errors.ts";

@@ -1,5 +1,5 @@
 /* The calls on single items, and batches. */
-import { type Dataset, portOf } from "@holdfast/item-store/internal";
+import { type Dataset, portOf } from "@holdfast/datasets/internal";
 import { array, bool, openMessage, optional, uint53 } from "@holdfast/wire-format/internal";
 import { MESSAGE_ITEMS_MAX } from "../limits.ts";
 import {

@@ -4,7 +4,8 @@
  * Only the commit is of the kind "write": nothing else has an effect if the session ends. The steps begin in the order of their arrival.
  */
 import type { DatasetScanOptions as ScanOptions } from "@holdfast/item-store";
-import { checkKeepable, portOf } from "@holdfast/item-store/internal";
+import { checkKeepable } from "@holdfast/item-store/internal";
+import { portOf } from "@holdfast/datasets/internal";
 import { FORMAT_VERSION } from "@holdfast/volume/internal";
 import { array, bool, type MessageCodec, openMessage, uint53 } from "@holdfast/wire-format/internal";
 import { MESSAGE_ITEMS_MAX } from "../limits.ts";

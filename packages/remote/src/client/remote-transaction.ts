@@ -4,13 +4,8 @@
  * If the session ends before a commit was sent, nothing has happened, and the body runs again through the next member.
  */
 import { cancellable, type Clock, defer, invariant } from "@holdfast/environment/internal";
-import {
-  LONG_VALUE_BYTES_MAX,
-  partOf,
-  type PartPort,
-  type TransactionPart,
-  UNGUARDED,
-} from "@holdfast/item-store/internal";
+import { LONG_VALUE_BYTES_MAX, type PartPort } from "@holdfast/item-store/internal";
+import { partOf, type TransactionPart, UNGUARDED } from "@holdfast/datasets/internal";
 import { beginTransaction } from "../calls/transaction-calls.ts";
 import { SessionEndedError } from "../errors.ts";
 import type { DatasetName } from "../messages/item-messages.ts";

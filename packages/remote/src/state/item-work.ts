@@ -1,10 +1,6 @@
 /* Code that is shared by calls inside and outside of transactions. */
-import {
-  type Dataset,
-  type DatasetReadView,
-  type LifetimeOptions,
-  type VolumeChange,
-} from "@holdfast/item-store/internal";
+import type { Dataset, DatasetReadView, VolumeChange } from "@holdfast/datasets/internal";
+import type { LifetimeOptions } from "@holdfast/item-store/internal";
 import { PAGE_BYTES } from "../limits.ts";
 import { checkWrites, type SentLifetime, type Values, type Write } from "../messages/item-messages.ts";
 import type { ServedClient } from "./served-client.ts";

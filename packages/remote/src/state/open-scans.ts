@@ -3,7 +3,8 @@
  * two answers. A scan that fits into one answer is never kept, and no limit applies to it. A `getMany` of several answers
  * keeps a read view too, so it counts as a scan.
  */
-import type { DatasetReadView, Entry } from "@holdfast/item-store/internal";
+import type { DatasetReadView } from "@holdfast/datasets/internal";
+import type { Entry } from "@holdfast/item-store/internal";
 import { overLimit } from "../errors.ts";
 import { HEAP_BYTES_PER_SCAN, MEMBER_SCANS_MAX, SCANS_MAX, type StepSize } from "../limits.ts";
 import type { ScanPage } from "../messages/item-messages.ts";

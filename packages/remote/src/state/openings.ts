@@ -3,14 +3,8 @@
  * Calls that share a cached entry keep their order.
  */
 import { errorClass, type ErrorClass, type ErrorOf } from "@holdfast/environment/internal";
-import {
-  type Dataset,
-  DatasetError,
-  type DatasetInfo,
-  portOf,
-  isCollection,
-  type Snapshot,
-} from "@holdfast/item-store/internal";
+import { type Dataset, portOf, type Snapshot } from "@holdfast/datasets/internal";
+import { DatasetError, type DatasetInfo, isCollection } from "@holdfast/item-store/internal";
 import type { ObjectStore } from "@holdfast/object-store";
 import type { DatasetName, Source } from "../messages/item-messages.ts";
 import type { ServedVolume } from "./served-volume.ts";

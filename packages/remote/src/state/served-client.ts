@@ -3,12 +3,11 @@ import { type Clock, invariant, onAbort } from "@holdfast/environment/internal";
 import {
   type Dataset,
   type DatasetReadView,
-  type Entry,
-  type ItemOwner,
   portOf,
   type Snapshot,
   takeReadView,
-} from "@holdfast/item-store/internal";
+} from "@holdfast/datasets/internal";
+import type { Entry, ItemOwner } from "@holdfast/item-store/internal";
 import type { OpenObject } from "@holdfast/object-store";
 import { FORMAT_VERSION } from "@holdfast/volume/internal";
 import { overLimit } from "../errors.ts";

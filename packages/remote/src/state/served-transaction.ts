@@ -7,15 +7,17 @@
 import { CancelledError, onAbort } from "@holdfast/environment/internal";
 import {
   type Dataset,
+  openCursor,
+  type VolumeChange,
+  type VolumeTransaction,
+} from "@holdfast/datasets/internal";
+import {
   type DatasetScanOptions as ScanOptions,
   type Entry,
   type ItemLifetime,
   keyName,
   type LifetimeOptions,
-  openCursor,
   type PutOptions,
-  type VolumeChange,
-  type VolumeTransaction,
 } from "@holdfast/item-store/internal";
 import type { CursorMark } from "../messages/item-messages.ts";
 import type { Allowance } from "./allowance.ts";

@@ -1,18 +1,18 @@
 /*
  * The two ways to resolve a conflict at a target volume. Both may be interrupted and repeated.
  */
+import type { Dataset } from "@holdfast/datasets/internal";
 import {
-  type Dataset,
   type Entry,
+  isCollection,
+  isValuesMark,
   MAIN_DATASET_NAME,
+  PLAIN_PROPERTIES,
   SnapshotError,
   type SnapshotInfo,
   SNAPSHOTS_MAX,
   temporarySnapshotName,
   USER_PROPERTIES_MAX,
-  isCollection,
-  isValuesMark,
-  PLAIN_PROPERTIES,
 } from "@holdfast/item-store/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { COPY_MARK, copyMarkOf, type DatasetVersion, encodeJson } from "@holdfast/environment/internal";

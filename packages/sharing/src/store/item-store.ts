@@ -416,7 +416,7 @@ export class ItemStore implements LiveItemStore {
     return await this.trustingTransaction((transaction) => run(guardedTransaction(transaction)), signal);
   }
 
-  /** Like {@link transaction}, without checks and copies; for the port of a dataset. @internal */
+  /** Like {@link transaction}, without checks and copies; for the port of a dataset. */
   async trustingTransaction<T>(
     run: (tx: TrustingTransaction) => Promise<T>,
     signal: AbortSignal | undefined,
@@ -435,13 +435,13 @@ export class ItemStore implements LiveItemStore {
     return this.#parts.budget.hold();
   }
 
-  /** Waits while compaction lags so far behind that more bulk writes would soon block all writers. @internal */
+  /** Waits while compaction lags so far behind that more bulk writes would soon block all writers. */
   async awaitMerges(signal: AbortSignal | undefined): Promise<void> {
     if (this.#isOver) await this.#refuse();
     await this.#parts.mergePace.awaitRoom(signal);
   }
 
-  /** Takes a read view of a range, for any number of reads. @internal */
+  /** Takes a read view of a range, for any number of reads. */
   async takeReadView(range: KeyRange, signal: AbortSignal | undefined): Promise<ReadViewReader> {
     if (this.#isOver) await this.#refuse();
     return await takeReadViewReader(this.#sourcesWith(signal, "the scan"), range, signal);

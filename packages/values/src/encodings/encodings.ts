@@ -1,7 +1,7 @@
 /* The encodings that a program can name. */
 import { types } from "node:util";
 import { outOfRange, wrongType } from "@holdfast/environment/internal";
-import { type Codec, codecOf, encodeUserJson, parseJson } from "@holdfast/item-store/internal";
+import { type Codec, codecOf, encodeUserJson, parseJson } from "@holdfast/datasets/internal";
 import type { FormatState } from "../format.ts";
 import { STRUCTURED, structuredFor } from "../structured/codec.ts";
 import { MARK } from "../structured/extensions.ts";

@@ -1,12 +1,7 @@
 /* The codec of one handle: the encoding that it names, or the one that its dataset has recorded. */
 import { copyBytes, pathOperand, suggestedCommand, withoutSecrets } from "@holdfast/environment/internal";
-import {
-  type Bytes,
-  type Codec,
-  type Mistake,
-  mistakeInCounting,
-  refusalOf,
-} from "@holdfast/item-store/internal";
+import type { Bytes } from "@holdfast/item-store/internal";
+import { type Codec, type Mistake, mistakeInCounting, refusalOf } from "@holdfast/datasets/internal";
 import type { FormatState } from "../format.ts";
 import type { EncodingRecord, Family, RecordedDataset } from "./encoding-record.ts";
 import { encodingOf, type ValueEncoding } from "./encodings.ts";

@@ -1,6 +1,7 @@
 /* A dataset records the encoding in which programs use it, so that commands write nothing there that the programs cannot read. */
 import { isUtf8 } from "node:buffer";
-import { ENCODING_PROPERTY, parseJson, VALUES_PROPERTY } from "@holdfast/item-store/internal";
+import { ENCODING_PROPERTY, VALUES_PROPERTY } from "@holdfast/item-store/internal";
+import { parseJson } from "@holdfast/datasets/internal";
 
 // The first binds commands, and the second the handles of programs. `encoding-record.ts` has the rules of the second.
 export { ENCODING_PROPERTY, VALUES_PROPERTY };

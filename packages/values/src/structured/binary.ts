@@ -1,7 +1,7 @@
 /* Binary data as the name of its class and its bytes. */
 import { Buffer } from "node:buffer";
 import { types } from "node:util";
-import { kindOf } from "@holdfast/item-store/internal";
+import { kindOf } from "@holdfast/datasets/internal";
 
 /** The constructors of typed arrays and `DataView` by their stored names. */
 const VIEWS: ReadonlyMap<string, new (buffer: ArrayBuffer) => ArrayBufferView> = new Map(

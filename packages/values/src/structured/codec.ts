@@ -5,7 +5,8 @@
  * MessagePack.
  */
 import { KIB, seal } from "@holdfast/environment/internal";
-import { type Bytes, type Codec, parseJson } from "@holdfast/item-store/internal";
+import type { Bytes } from "@holdfast/item-store/internal";
+import { type Codec, parseJson } from "@holdfast/datasets/internal";
 import { type FormatState, PRESENT_FORMAT } from "../format.ts";
 import { type Copy, copyOf } from "./copy.ts";
 import { MARK } from "./extensions.ts";

@@ -12,8 +12,8 @@ import {
   isPlain,
   kindOf,
   placeOf,
-  ValueTooLongError,
-} from "@holdfast/item-store/internal";
+} from "@holdfast/datasets/internal";
+import { ValueTooLongError } from "@holdfast/item-store/internal";
 import { LONG_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 import { checkFormat, type FormatState, PRESENT_FORMAT } from "../format.ts";
 import { hasTemporal, isTemporalType, temporalOf, temporalTextOf } from "../temporal.ts";

@@ -3,7 +3,7 @@
  *
  * The pass runs no code of the program: a getter or a `toJSON` may give something else the second time.
  */
-import { getterOf, isPlain, kindOf } from "@holdfast/item-store/internal";
+import { getterOf, isPlain, kindOf } from "@holdfast/datasets/internal";
 import { LONG_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
 
 /** The pass must not overflow the stack. A deeper value may be a cycle. */

@@ -1,5 +1,5 @@
 /* Finds the `toJSON` by which a class or an object defines its stored form. */
-import { kindOf } from "@holdfast/item-store/internal";
+import { kindOf } from "@holdfast/datasets/internal";
 import { isTemporalType } from "../temporal.ts";
 
 /** The built-in classes whose prototypes stand directly below `Object.prototype`, and which the encoding stores or refuses by itself. */

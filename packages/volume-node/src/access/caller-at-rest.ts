@@ -5,13 +5,8 @@
  * point-in-time view.
  */
 import { copyBytes } from "@holdfast/environment/internal";
-import {
-  type Dataset,
-  type DatasetScanOptions as ScanOptions,
-  type Entry,
-  ScanExpiredError,
-  type Snapshot,
-} from "@holdfast/item-store";
+import type { Dataset, Snapshot } from "@holdfast/datasets";
+import { type DatasetScanOptions as ScanOptions, type Entry, ScanExpiredError } from "@holdfast/item-store";
 import { NoRestError, type VolumeAtRest } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import {

@@ -7,14 +7,8 @@ import {
   type SignalOptions,
   U64_MAX,
 } from "@holdfast/environment/internal";
-import {
-  type Change,
-  changesOf,
-  DatasetError,
-  type Entry,
-  scanOptionsOf,
-  stepsOf,
-} from "@holdfast/item-store/internal";
+import { type Change, DatasetError, type Entry, scanOptionsOf } from "@holdfast/item-store/internal";
+import { changesOf, stepsOf } from "@holdfast/datasets/internal";
 import type { LockList } from "@holdfast/lock-protocol";
 import { fenceOptionsOf, type TuneChange, tuneRequestOf } from "@holdfast/member/internal";
 import type { CallChecks } from "@holdfast/mistakes";

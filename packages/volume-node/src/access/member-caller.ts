@@ -1,6 +1,6 @@
 /* Calls on a volume that this process has opened. */
 import type { Cancel } from "@holdfast/environment";
-import { type Dataset, portOf } from "@holdfast/item-store/internal";
+import { type Dataset, portOf } from "@holdfast/datasets/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { type Call, type CallOptions, DirectCaller, hostingOf } from "@holdfast/remote";
 import type { Volume } from "../volume.ts";

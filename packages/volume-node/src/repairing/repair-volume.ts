@@ -9,7 +9,8 @@ import {
   HoldfastError,
   optionsOf,
 } from "@holdfast/environment/internal";
-import { COLLECTION_DEFINITIONS, portOf } from "@holdfast/item-store/internal";
+import { COLLECTION_DEFINITIONS } from "@holdfast/item-store/internal";
+import { portOf } from "@holdfast/datasets/internal";
 import type { DamageCalls, Member } from "@holdfast/member/internal";
 import type { DatasetLoss, SegmentLoss } from "@holdfast/volume";
 import { ObjectDamagedError } from "@holdfast/object-store";

@@ -1,4 +1,4 @@
-import type { AnyDataset } from "@holdfast/item-store";
+import type { AnyDataset } from "@holdfast/datasets";
 import { MEMBER_SCANS_MAX, OpenScans, SCANS_MAX } from "@holdfast/remote";
 import { expect, test } from "vitest";
 import { collectGarbage, generation, KEYS_COUNT, tally } from "../scan-stage.ts";

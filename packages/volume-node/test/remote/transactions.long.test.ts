@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { inspect } from "node:util";
-import type { Dataset, EncodedDataset, EncodedTransaction } from "@holdfast/item-store";
-import type { AnyDataset } from "@holdfast/item-store";
+import type { AnyDataset, Dataset, EncodedDataset, EncodedTransaction } from "@holdfast/datasets";
 import type { RemoteVolume } from "@holdfast/remote";
 import { expect, test } from "vitest";
 import { all, clientOf, codeOf, KEY, serve, volumeOfFile, wireTo } from "./stage.ts";

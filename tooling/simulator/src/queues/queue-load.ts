@@ -3,7 +3,7 @@
  * schedule, keeps most of its jobs, and members wait for their outcomes.
  */
 import { type Clock, HoldfastError, sleep } from "@holdfast/environment";
-import { type Dataset, textReadsOf } from "@holdfast/item-store/internal";
+import { type Dataset, textReadsOf } from "@holdfast/datasets/internal";
 import { askQueue, COMPLETED_PREFIX, endOf, FAILED_PREFIX, resultKey } from "@holdfast/job-queue/internal";
 import type { Member } from "@holdfast/member";
 import type { ClusterWorld } from "../scenario/cluster.ts";

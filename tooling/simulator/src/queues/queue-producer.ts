@@ -1,6 +1,7 @@
 /* Adds and changes jobs. Some are added in a transaction, or are too long to be shipped, so that other members take the lock from the server. */
 import { sleep, utf8 } from "@holdfast/environment";
-import { portOf, runAttempts, TransactionPort } from "@holdfast/item-store/internal";
+import { portOf } from "@holdfast/datasets/internal";
+import { runAttempts, TransactionPort } from "@holdfast/item-store/internal";
 import {
   askQueue,
   type Change,

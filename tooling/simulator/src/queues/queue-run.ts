@@ -1,6 +1,6 @@
 /* What the callers of one simulated queue share. */
 import type { Clock } from "@holdfast/environment";
-import type { Dataset } from "@holdfast/item-store/internal";
+import type { Dataset } from "@holdfast/datasets/internal";
 import type { RandomStream } from "../world/random-stream.ts";
 import type { Court, LimitJudge } from "./limit-judge.ts";
 import type { QueueJudge } from "./queue-judge.ts";

@@ -2,7 +2,8 @@
  * The calls on the dataset with relaxed writes. Each runs in the process of a member, and tells the judge what it has done and seen.
  */
 import { invariant, utf8 } from "@holdfast/environment";
-import { type Dataset, type Durability, portOf, withDurability } from "@holdfast/item-store/internal";
+import { type Dataset, portOf, withDurability } from "@holdfast/datasets/internal";
+import type { Durability } from "@holdfast/item-store/internal";
 import type { ObjectStage } from "../objects/store-access.ts";
 import type { DatasetMember } from "../scenario/cluster.ts";
 import type { Host } from "../scenario/fleet.ts";

@@ -1,6 +1,6 @@
 /* One client without the disk, in a process of its own. Calls go into it as messages, as they go into members. */
 import { HoldfastError, utf8 } from "@holdfast/environment";
-import type { AnyDataset } from "@holdfast/item-store";
+import type { AnyDataset } from "@holdfast/datasets";
 import { connect, type ClientPorts, type RemoteVolume } from "@holdfast/remote";
 import type { TextItems } from "../scenario/cluster.ts";
 import type { Counters } from "../scenario/counters.ts";

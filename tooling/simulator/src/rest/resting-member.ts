@@ -1,6 +1,6 @@
 /* What a resting member gets from the world, and what shows that its reads take the check. */
 import type { Cancel, Clock } from "@holdfast/environment";
-import type { Dataset } from "@holdfast/item-store";
+import type { Dataset } from "@holdfast/datasets";
 import type { OpenMemberOptions } from "@holdfast/member/internal";
 import type { ClusterWorld } from "../scenario/cluster.ts";
 

@@ -23,7 +23,7 @@ import {
   type VolumeLayout,
 } from "@holdfast/volume/internal";
 import { NOBODY } from "@holdfast/server/internal";
-import { type Dataset } from "@holdfast/item-store/internal";
+import type { Dataset } from "@holdfast/datasets/internal";
 import type { ObjectTreeEntry } from "@holdfast/object-store/internal";
 import { type CommitRecord, CorruptionError, type QuorumRegion, type TermExtent } from "@holdfast/quorum";
 import type { Anatomy } from "../atlas/anatomy.ts";

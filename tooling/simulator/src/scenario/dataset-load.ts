@@ -5,7 +5,8 @@
  * without a name has no mark and no item. Each name is created once, so it stands for one dataset.
  */
 import { type Clock, HoldfastError, sleep, utf8 } from "@holdfast/environment";
-import { type Dataset, DatasetDestroyedError, userKey } from "@holdfast/item-store";
+import type { Dataset } from "@holdfast/datasets";
+import { DatasetDestroyedError, userKey } from "@holdfast/item-store";
 import type { Member } from "@holdfast/member";
 import { USUAL_MIB } from "../plan/run-config.ts";
 import type { DatasetItem } from "@holdfast/check/internal";

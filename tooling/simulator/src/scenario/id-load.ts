@@ -4,7 +4,7 @@
  * No id is given twice. A call gets greater ids than every call that had ended before it began, at whichever member.
  */
 import { type Clock, HoldfastError, sleep } from "@holdfast/environment";
-import type { Dataset } from "@holdfast/item-store";
+import type { Dataset } from "@holdfast/datasets";
 import type { Member } from "@holdfast/member";
 import type { RandomStream } from "../world/random-stream.ts";
 import type { ClusterWorld } from "./cluster.ts";

@@ -3,14 +3,8 @@
  *
  * Nothing here keeps an order (D42). Each client awaits its write, and writes of different clients may land in any order.
  */
-import {
-  type Change,
-  type Dataset,
-  incrementTogether,
-  type LifetimeOptions,
-  portOf,
-  writeByLane,
-} from "@holdfast/item-store/internal";
+import type { Change, LifetimeOptions } from "@holdfast/item-store/internal";
+import { type Dataset, incrementTogether, portOf, writeByLane } from "@holdfast/datasets/internal";
 import type { ItemStore } from "@holdfast/sharing";
 import type { Counters } from "./counters.ts";
 

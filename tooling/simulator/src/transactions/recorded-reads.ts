@@ -2,7 +2,8 @@
  * Reads through datasets, or through the parts of a transaction, and writes down what each read has found.
  */
 import { invariant, utf8 } from "@holdfast/environment";
-import type { Entry, TransactionPart } from "@holdfast/item-store";
+import type { Entry } from "@holdfast/item-store";
+import type { TransactionPart } from "@holdfast/datasets";
 import type { KeySpan, Step } from "../judge/item-model.ts";
 import { unpadValue } from "../scenario/values.ts";
 import { splitKey } from "./rooms.ts";

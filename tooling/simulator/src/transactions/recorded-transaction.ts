@@ -1,7 +1,8 @@
 /*
  * One run of the body of a transaction over both datasets, with each step written down.
  */
-import type { ItemOwner, LifetimeOptions, TransactionPart } from "@holdfast/item-store";
+import type { ItemOwner, LifetimeOptions } from "@holdfast/item-store";
+import type { TransactionPart } from "@holdfast/datasets";
 import type { KeySpan, Life, Step } from "../judge/item-model.ts";
 import { padValue } from "../scenario/values.ts";
 import { boundsOf, partFor, RecordedReads } from "./recorded-reads.ts";

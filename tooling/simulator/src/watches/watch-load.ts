@@ -3,7 +3,8 @@
  * `main` is watched too, so that the other loads judge logged writes.
  */
 import { type Clock, HoldfastError, sleep, utf8 } from "@holdfast/environment";
-import { type Dataset, WatchExpiredError, type WatchEvent } from "@holdfast/item-store";
+import type { Dataset } from "@holdfast/datasets";
+import { type WatchEvent, WatchExpiredError } from "@holdfast/item-store";
 import type { Member } from "@holdfast/member";
 import { pauseMsOf, SPELL_MS } from "../plan/rest-plan.ts";
 import type { ClusterWorld } from "../scenario/cluster.ts";

@@ -37,7 +37,8 @@ export function appImports(files: readonly SourceFile[]): readonly Finding[] {
     );
 }
 
-const FACADE_IMPORT = /^import [^;]*?\b(portOf|Dataset)\b[^;]*? from "@holdfast\/item-store[/"]/gm;
+const FACADE_IMPORT =
+  /^import [^;]*?\b(portOf|Dataset)\b[^;]*? from "@holdfast\/(?:datasets|item-store)[/"]/gm;
 
 /** `open` stands on the ports of datasets, beside the facade that `openVolume` returns, and does not reach through it. */
 export function facadeImports(files: readonly SourceFile[]): readonly Finding[] {

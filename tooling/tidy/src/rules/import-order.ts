@@ -15,6 +15,7 @@ const ORDERS: readonly Rows[] = [
     root: APP,
     rows: [["cli", "errors", "loader"], ["open"]],
   },
+  { root: "packages/datasets/src/", rows: [["handles"], ["calls"], ["values", "mistakes"]] },
   {
     root: "packages/sharing/src/",
     rows: [["store"], ["served"], ["transactions"], ["scans"], ["routing"], ["following"]],
@@ -23,10 +24,8 @@ const ORDERS: readonly Rows[] = [
     root: "packages/item-store/src/",
     rows: [
       ["store"],
-      ["datasets"],
       ["past"],
       ["handles"],
-      ["values"],
       ["transactions"],
       ["scans"],
       ["watch"],
@@ -36,7 +35,7 @@ const ORDERS: readonly Rows[] = [
       ["flushing", "damage"],
       ["journal", "caching"],
       ["memtable", "ports"],
-      ["keys", "metering", "mistakes"],
+      ["keys", "metering"],
       ["errors"],
       ["types"],
     ],

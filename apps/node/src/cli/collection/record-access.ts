@@ -1,7 +1,8 @@
 /* Presents a collection as a dataset of only its records, so that the commands on items serve both. Each write keeps the indexes. */
 import { applyChanges, MIXING, recordKeyOf, RECORDS, type Writes } from "@holdfast/collection";
 import { MIB, utf8 } from "@holdfast/environment/internal";
-import { type DatasetInfo, type Entry, Expectation } from "@holdfast/item-store/internal";
+import type { DatasetInfo, Entry } from "@holdfast/item-store/internal";
+import { Expectation } from "@holdfast/datasets/internal";
 import {
   type Call,
   type CallOptions,

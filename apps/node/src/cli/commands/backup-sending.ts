@@ -6,7 +6,7 @@ import { BackupError } from "@holdfast/member";
 import { isUnfinishedCopy, locationOf } from "@holdfast/monitoring";
 import { formatDuration } from "@holdfast/text";
 import { flushBackup, LastingVolume, type VolumePort } from "@holdfast/volume-node";
-import { MemberItems } from "@holdfast/item-store/internal";
+import { MemberItems } from "@holdfast/datasets/internal";
 import { withEnding } from "../ending.ts";
 import { byteCounter, type Transfer, transferText, withByteProgress } from "../output/byte-progress.ts";
 import { makeLog } from "../output/make-log.ts";

@@ -2,8 +2,8 @@
 import { isDeepStrictEqual } from "node:util";
 import { devicePath } from "@holdfast/block-device/internal";
 import { visible, visibleJson } from "@holdfast/environment/internal";
+import type { Dataset } from "@holdfast/datasets/internal";
 import {
-  type Dataset,
   type DatasetInfo,
   type Entry,
   isCollection,

@@ -2,7 +2,8 @@
  * `holdfast rollback` and `clone`. They join as members even if another one runs, so that unfinished work ends with their process.
  * With `--connect` the remote member copies the items, and reports only the total.
  */
-import type { CloneOptions, Dataset, RestoreProgress } from "@holdfast/item-store/internal";
+import type { CloneOptions, RestoreProgress } from "@holdfast/item-store/internal";
+import type { Dataset } from "@holdfast/datasets/internal";
 import {
   type Caller,
   cloneSnapshot,

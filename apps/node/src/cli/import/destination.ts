@@ -1,5 +1,5 @@
 /* Where an import writes. It reads the values under its keys in the transaction that writes them, so it never replaces one unseen. */
-import type { TransactionPart } from "@holdfast/item-store/internal";
+import type { TransactionPart } from "@holdfast/datasets/internal";
 import { nodeClock } from "@holdfast/platform-node";
 import { transactThrough } from "@holdfast/remote";
 import { type CommandAccess, writtenDataset } from "@holdfast/volume-node";

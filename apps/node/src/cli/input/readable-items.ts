@@ -1,6 +1,7 @@
 /* Keeps a command from writing an item that the programs of its dataset cannot read: one such item would make each of their scans fail. */
 import { utf8 } from "@holdfast/environment";
-import { Expectation, isCollection } from "@holdfast/item-store/internal";
+import { Expectation } from "@holdfast/datasets/internal";
+import { isCollection } from "@holdfast/item-store/internal";
 import { describeDatasets } from "@holdfast/remote";
 import { UsageError } from "@holdfast/text";
 import { problemOfItem, recordedEncodingOf, STRUCTURED } from "@holdfast/values";

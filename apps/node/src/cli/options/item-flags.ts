@@ -1,6 +1,6 @@
 /* The arguments and options that the commands on items share. */
 import { visible } from "@holdfast/environment/internal";
-import { type GivenRange, mistakeInRange } from "@holdfast/item-store/internal";
+import { type GivenRange, mistakeInRange } from "@holdfast/datasets/internal";
 import { sourceOf } from "@holdfast/remote";
 import { type KeyEncoding, parseKey, UsageError } from "@holdfast/text";
 import { type Command, Option } from "commander";

@@ -1,6 +1,6 @@
 /* Prints a decoded value as Node.js does, but with the text of each value of Temporal, which Node.js shows as empty. */
 import { inspect, type InspectOptions } from "node:util";
-import { kindOf } from "@holdfast/item-store/internal";
+import { kindOf } from "@holdfast/datasets/internal";
 import { isTemporalType, temporalTextOf } from "@holdfast/values";
 
 /** The text of a value of Temporal; undefined for any other value. */

@@ -2,7 +2,7 @@
 import { devicePath } from "@holdfast/block-device/internal";
 import { Growth, obeyCap, withRoom } from "@holdfast/database";
 import type { SignalOptions } from "@holdfast/environment";
-import type { VolumeTransaction } from "@holdfast/item-store";
+import type { VolumeTransaction } from "@holdfast/datasets";
 import {
   type Call,
   type CallOptions,

@@ -8,7 +8,8 @@ import {
   replaceDraft,
 } from "@holdfast/database/test/queries/copies";
 import { all, openHere } from "@holdfast/database/test/stage";
-import { COLLECTION_PROPERTIES, type DatasetDirectory, portOf } from "@holdfast/item-store/internal";
+import { COLLECTION_PROPERTIES, type DatasetDirectory } from "@holdfast/item-store/internal";
+import { portOf } from "@holdfast/datasets/internal";
 import { openPatientVolume } from "@holdfast/volume-node/test/patient-volume";
 import { useWorkplace } from "@holdfast/workplace";
 import { expect, test } from "vitest";

@@ -2,7 +2,7 @@
 import { EventEmitter, on } from "node:events";
 import { setImmediate as nextTurn } from "node:timers/promises";
 import * as fc from "fast-check";
-import type { EncodedEntry } from "@holdfast/item-store";
+import type { EncodedEntry } from "@holdfast/datasets";
 import { all } from "../../stage.ts";
 import { BALLAST, entriesOf, type Item, KEYS, type Part } from "./content.ts";
 import type { Handle, World } from "./world.ts";

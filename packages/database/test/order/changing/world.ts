@@ -1,7 +1,7 @@
 /* One folder with the handles of this thread, and what it should hold. */
 import { inspect, isDeepStrictEqual } from "node:util";
 import { SILENT_LOGGER } from "@holdfast/environment";
-import type { EncodedEntry } from "@holdfast/item-store";
+import type { EncodedEntry } from "@holdfast/datasets";
 import type { Workplace } from "@holdfast/workplace";
 import type { Collection, Database, Items } from "../../../src/index.ts";
 import { openPlayers, type Player, type Subject } from "../world.ts";
