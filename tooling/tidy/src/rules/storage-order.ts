@@ -3,9 +3,10 @@ import { type Finding, lineAt, type SourceFile } from "../tree.ts";
 /** Rows of the storage layer; a package imports from rows below its own only. */
 const ROW: ReadonlyMap<string, number> = new Map([
   ["on-demand", 4],
-  ["job-queue", 6],
-  ["datasets", 5],
-  ["sharing", 4],
+  ["job-queue", 5],
+  // Neither of these two needs the other, but the tests of `sharing` use handles.
+  ["sharing", 5],
+  ["datasets", 4],
   ["item-store", 3],
   ["object-store", 3],
   ["compaction", 2],
@@ -14,7 +15,7 @@ const ROW: ReadonlyMap<string, number> = new Map([
   ["btree", 1],
 ]);
 
-/** Storage packages import downward: datasets → sharing → item-store → compaction, alloc-extent → segment, btree. */
+/** Storage packages import downward: sharing, datasets → item-store → compaction, alloc-extent → segment, btree. */
 export function storageOrder(files: readonly SourceFile[]): readonly Finding[] {
   return files.flatMap(({ path, text }) => {
     const importer = /^packages\/([^/]+)\/(?:package\.json$|src\/)/.exec(path)?.[1] ?? "";
