@@ -6,10 +6,10 @@
  *
  * No failure is final: the calls that waited for a failed opening get its error, and the next call tries again.
  */
+import { unlessError } from "@holdfast/environment/internal";
 import { WEIGHTS } from "@holdfast/item-store/internal";
 import { pendingCalls } from "@holdfast/memory-budget";
 import { outsideBodies } from "@holdfast/mistakes";
-import { unlessCode } from "@holdfast/platform-node/internal";
 import { ClosedError } from "@holdfast/volume";
 import { type AdapterItems, adapterItemsOf, type Database, type Items, open } from "@holdfast/database";
 import { checkNoCodec, isLocation, mayBeSame, type Source } from "./source.ts";
@@ -107,7 +107,7 @@ export class OwnItems<T> {
     // The database is the program's, so it stays open, and only the adapter's relaxed writes are flushed. If it is
     // closed already, its `close` has flushed them, so that error is ignored.
     else if (opened?.items.durability === "relaxed")
-      await unlessCode(opened.db.flush(), "ERR_HOLDFAST_CLOSED");
+      await unlessError(opened.db.flush(), "ERR_HOLDFAST_CLOSED");
   }
 
   #earlier(): readonly Promise<unknown>[] {

@@ -10,10 +10,11 @@ import {
   type Logger,
   signalWithin,
   SILENT_LOGGER,
+  unlessError,
   withAnySignal,
 } from "@holdfast/environment/internal";
 import { BackupError, type BackupParts, type Member } from "@holdfast/member/internal";
-import { nodeClock, unlessCode } from "@holdfast/platform-node/internal";
+import { nodeClock } from "@holdfast/platform-node/internal";
 import {
   backupLocationOf,
   backupPlaceOf,
@@ -191,7 +192,7 @@ export class ContinuousBackup {
     const { role, log } = this.#settings;
     const look = this.#access(signalWithin(CHECK_TIMEOUT_MS, signal));
     const store = (next: SenderState): Promise<unknown> =>
-      unlessCode(
+      unlessError(
         updateState(continuous, () => next, signal),
         "ERR_HOLDFAST_NO_SPACE",
       );
@@ -241,7 +242,7 @@ export class ContinuousBackup {
       return false;
     await this.start(volume, { isKept: false });
     try {
-      await unlessCode(flushBackup(volume, "all", signal), "ERR_HOLDFAST_BACKUP_CONFLICT");
+      await unlessError(flushBackup(volume, "all", signal), "ERR_HOLDFAST_BACKUP_CONFLICT");
     } finally {
       this.stop();
       await continuous.withdraw(signal);

@@ -1,7 +1,7 @@
 /* Many processes on a folder that began small. */
 import { lstat, lutimes, readdir, symlink } from "node:fs/promises";
 import { join } from "node:path";
-import { unlessCode } from "@holdfast/platform-node/internal";
+import { unlessError } from "@holdfast/environment/internal";
 import { Opening, openVolume, type OpenVolumeOptions } from "@holdfast/volume-node";
 import { newFolder, Program, useDefaultTimes } from "@holdfast/workplace";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -159,7 +159,7 @@ describe("a folder that the journals of its processes have filled", () => {
 
     // Only the refusal of blocks tells the growth of these writes. They may fail before it has ended.
     const puts = Array.from({ length: 128 }, (_, index) => items.put(`k${index}`, new Uint8Array(MIB / 32)));
-    await Promise.all(puts.map((put) => unlessCode(put, "ERR_HOLDFAST_NO_SPACE")));
+    await Promise.all(puts.map((put) => unlessError(put, "ERR_HOLDFAST_NO_SPACE")));
 
     await expect.poll(() => volume.sizeBytes, { timeout: 30_000 }).toBe(32 * MIB);
   });

@@ -2,6 +2,7 @@
 export * from "./protocol/commands.ts";
 export * from "./protocol/keep-messages.ts";
 export * from "./protocol/limits.ts";
+export { NUMBERED } from "./protocol/numbered.ts";
 export * from "./protocol/read-messages.ts";
 export * from "./protocol/records.ts";
 export * from "./protocol/store-messages.ts";

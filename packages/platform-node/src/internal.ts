@@ -19,4 +19,3 @@ export type { NodeListener, NodeTransport, NodeTransportOptions, NodeTransportSt
 export { GUARD_WORD_PREFIX, guardWordOf } from "./process-guards.ts";
 export { repeatTogether } from "./shared-timers.ts";
 export { tryHandshake } from "./sized-handshake.ts";
-export { unlessCode } from "./unless-code.ts";

@@ -28,10 +28,10 @@ import {
   sizeUpTo,
   sleep,
   U64_MAX,
+  unlessError,
   VOLUME_MODE,
   withoutSecrets,
 } from "@holdfast/environment/internal";
-import { unlessCode } from "@holdfast/platform-node/internal";
 import {
   FOLDER_LABEL,
   checkVotes,
@@ -386,7 +386,7 @@ async function volumeOn(device: OpenedBlockDevice): Promise<string | undefined> 
 async function placeAt(url: string): Promise<Place> {
   if (url.startsWith("memory:")) return { type: "memory" };
   if (isNbdUrl(url)) return { type: "device" };
-  const facts = await unlessCode(stat(pathOf(url), { bigint: true }), "ENOENT");
+  const facts = await unlessError(stat(pathOf(url), { bigint: true }), "ENOENT");
   if (facts === undefined) return { type: "nothing" };
   // Anything other than a file or a device is refused, with a clear message, when it is opened.
   return facts.isFile()

@@ -6,8 +6,8 @@ import {
   type Random,
   type Transport,
   TransportError,
+  unlessError,
 } from "@holdfast/environment/internal";
-import { unlessCode } from "@holdfast/platform-node/internal";
 import { streamPair } from "@holdfast/server/internal";
 
 /** A transport with one listener at a time, whatever its address. */
@@ -44,7 +44,7 @@ export function withoutNeedOfLoopback(
       return await (address === ownAddress ? inMemory : transport).dial(address, signal);
     },
     async listen(address, accept) {
-      const outer = await unlessCode(transport.listen(address, accept), "ERR_HOLDFAST_LISTEN");
+      const outer = await unlessError(transport.listen(address, accept), "ERR_HOLDFAST_LISTEN");
       ownAddress = outer?.address ?? `local:holdfast-without-tcp-${hexId(random.u64())}`;
       const inner = await inMemory.listen(ownAddress, accept);
       return { ...inner, close: () => inner.close().then(() => outer?.close()) };

@@ -230,11 +230,9 @@ export const ReplaceStateRequest: MessageCodec<ReplaceStateRequest> = openMessag
 });
 
 /** The answer to `replace`, and to `withdraw`, where it tells whether the address may be released. */
-export interface BackupVerdict {
-  readonly isSo: boolean;
-}
-
-export const BackupVerdict: MessageCodec<BackupVerdict> = openMessage("BackupVerdict", { isSo: bool });
+export const BackupVerdict: MessageCodec<{ readonly isSo: boolean }> = openMessage("BackupVerdict", {
+  isSo: bool,
+});
 
 /** Tells a sender to send one moment. Its requests repeat the random number `order`, so a replaced sender is refused. */
 export interface SendOrder extends Pick<StoredBackup, "record"> {
@@ -465,13 +463,10 @@ export const ChangesRequest: MessageCodec<ChangesRequest> = openMessage("Changes
 /**
  * One page of the changes that the backup has to send. The last page has fewer than {@link CHANGES_PER_PAGE} entries.
  */
-export interface ChangesPage {
-  readonly changes: readonly BackupChange[];
-}
-
-export const ChangesPage: MessageCodec<ChangesPage> = openMessage("ChangesPage", {
-  changes: array(BackupChange, CHANGES_PER_PAGE),
-});
+export const ChangesPage: MessageCodec<{ readonly changes: readonly BackupChange[] }> = openMessage(
+  "ChangesPage",
+  { changes: array(BackupChange, CHANGES_PER_PAGE) },
+);
 
 /** Stores the sender's state. */
 export interface SaveBackupRequest {

@@ -55,13 +55,10 @@ export const FindEndedRequest: MessageCodec<FindEndedRequest> = openMessage("Fin
 });
 
 /** The answer, in the order of the question. */
-export interface FindEndedReply {
-  readonly haveEnded: readonly boolean[];
-}
-
-export const FindEndedReply: MessageCodec<FindEndedReply> = openMessage("FindEndedReply", {
-  haveEnded: array(bool, OWNERS_PER_MESSAGE),
-});
+export const FindEndedReply: MessageCodec<{ readonly haveEnded: readonly boolean[] }> = openMessage(
+  "FindEndedReply",
+  { haveEnded: array(bool, OWNERS_PER_MESSAGE) },
+);
 
 /** Members and open scopes in one census, together; they fit a frame. */
 export const CENSUS_ENTRIES_MAX = 32_768;

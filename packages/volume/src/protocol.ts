@@ -6,6 +6,7 @@
  * result.
  */
 import { COMPACTION_RESULT_BYTES_MAX } from "@holdfast/compaction/internal";
+import { NUMBERED } from "@holdfast/object-store/internal";
 import { SEGMENT_REF_BYTES_MAX } from "@holdfast/segment";
 import type { BlockExtent } from "@holdfast/environment";
 import {
@@ -298,11 +299,8 @@ export interface Operation {
 }
 
 /** Changes how the volume is run. */
-export interface TuneOperation extends Operation, TuneRequest {}
-
-export const TuneOperation: MessageCodec<TuneOperation> = openMessage("TuneOperation", {
-  operation: uint64,
-  seen: uint64,
+export const TuneOperation: MessageCodec<Operation & TuneRequest> = openMessage("TuneOperation", {
+  ...NUMBERED,
   votes: uint,
   isForced: bool,
 });
@@ -325,8 +323,7 @@ export interface TakeExtentRequest extends Operation {
 }
 
 export const TakeExtentRequest: MessageCodec<TakeExtentRequest> = openMessage("TakeExtentRequest", {
-  operation: uint64,
-  seen: uint64,
+  ...NUMBERED,
   blocks: uint,
   leastBlocks: uint,
   isOptional: bool,
@@ -342,8 +339,7 @@ export interface GiveExtentsRequest extends Operation {
 }
 
 export const GiveExtentsRequest: MessageCodec<GiveExtentsRequest> = openMessage("GiveExtentsRequest", {
-  operation: uint64,
-  seen: uint64,
+  ...NUMBERED,
   extents: array(ExtentMessage, EXTENTS_PER_MESSAGE),
   mayBeWritten: bool,
 });
@@ -360,8 +356,7 @@ export interface MoveJournalRequest extends Operation {
 }
 
 export const MoveJournalRequest: MessageCodec<MoveJournalRequest> = openMessage("MoveJournalRequest", {
-  operation: uint64,
-  seen: uint64,
+  ...NUMBERED,
   from: uint64,
   to: ExtentMessage,
 });
@@ -377,8 +372,7 @@ export interface RecordSegmentsRequest extends Operation {
 export const RecordSegmentsRequest: MessageCodec<RecordSegmentsRequest> = openMessage(
   "RecordSegmentsRequest",
   {
-    operation: uint64,
-    seen: uint64,
+    ...NUMBERED,
     segments: array(binary(SEGMENT_REF_BYTES_MAX), SEGMENTS_PER_MESSAGE),
     journalEpoch: uint64,
   },
@@ -410,8 +404,7 @@ export interface CompactedRequest extends Operation {
 }
 
 export const CompactedRequest: MessageCodec<CompactedRequest> = openMessage("CompactedRequest", {
-  operation: uint64,
-  seen: uint64,
+  ...NUMBERED,
   job: uint64,
   result: binary(COMPACTION_RESULT_BYTES_MAX),
 });

@@ -1,6 +1,7 @@
 /*
  * The messages about snapshots, bookmarks and holds (docs/internals/protocols/snapshots.md).
  */
+import { NUMBERED } from "@holdfast/object-store/internal";
 import {
   BOOKMARKS_MAX,
   DATASET_NAME_LENGTH_MAX,
@@ -45,8 +46,6 @@ export const SnapshotRefusal = {
   limit: 0x1a4,
   receiving: 0x1a5,
 } as const;
-
-const OPERATION = { operation: uint64, seen: uint64 };
 const NAME = string(BASE_NAME_LENGTH_MAX);
 const DATASET_NAME = string(DATASET_NAME_LENGTH_MAX);
 const GUID = string(32);
@@ -61,7 +60,7 @@ export interface TakeSnapshotRequest extends Operation {
 }
 
 export const TakeSnapshotRequest: MessageCodec<TakeSnapshotRequest> = openMessage("TakeSnapshotRequest", {
-  ...OPERATION,
+  ...NUMBERED,
   datasets: array(uint64, SNAPSHOT_DATASETS_MAX),
   name: NAME,
   isRecursive: bool,
@@ -112,7 +111,7 @@ export interface DestroyBaseRequest extends Operation {
 }
 
 export const DestroyBaseRequest: MessageCodec<DestroyBaseRequest> = openMessage("DestroyBaseRequest", {
-  ...OPERATION,
+  ...NUMBERED,
   base: BaseAddress,
   isRecursive: bool,
 });
@@ -125,7 +124,7 @@ export interface LabelBaseRequest extends Operation {
 }
 
 export const LabelBaseRequest: MessageCodec<LabelBaseRequest> = openMessage("LabelBaseRequest", {
-  ...OPERATION,
+  ...NUMBERED,
   base: BaseAddress,
   label: NAME,
 });
@@ -210,7 +209,7 @@ export interface TakeForDeletionsRequest extends Operation {
 export const TakeForDeletionsRequest: MessageCodec<TakeForDeletionsRequest> = openMessage(
   "TakeForDeletionsRequest",
   {
-    ...OPERATION,
+    ...NUMBERED,
     datasets: array(uint64, SNAPSHOT_DATASETS_MAX),
     blocks: uint,
     leastBlocks: uint,

@@ -23,10 +23,7 @@ export const SpareBlocksRequest: MessageCodec<SpareBlocksRequest> = openMessage(
 });
 
 /** The answer: the blocks of the segments in this version of the manifest were not handed out before the request. */
-export interface SpareBlocksReply {
-  readonly manifestVersion: bigint;
-}
-
-export const SpareBlocksReply: MessageCodec<SpareBlocksReply> = openMessage("SpareBlocksReply", {
-  manifestVersion: uint64,
-});
+export const SpareBlocksReply: MessageCodec<{ readonly manifestVersion: bigint }> = openMessage(
+  "SpareBlocksReply",
+  { manifestVersion: uint64 },
+);

@@ -144,7 +144,7 @@ describe("platform-node", () => {
     calls,
     `
     isListening repeatTogether tryHandshake
-    formatHostAddress isLoopback parseAddress unlessCode
+    formatHostAddress isLoopback parseAddress
     NodeMemberSockets guardWordOf openFilesOf parseProcessStat wakeMembers
   `,
   );

@@ -1,12 +1,12 @@
 /* A bucket that is a folder. A missing folder counts as an outage, because its disk may not be mounted. */
 import { type FileHandle, open, readdir, realpath, rmdir, stat } from "node:fs/promises";
 import { basename, dirname, join, resolve, sep } from "node:path";
+import { unlessError } from "@holdfast/environment/internal";
 import { devicePath } from "@holdfast/block-device/internal";
 import { monotonicMs } from "@holdfast/environment/real-time";
 import { absentMount, rm } from "@holdfast/host/internal";
 import { BackupError } from "@holdfast/member";
 import { locationOf } from "@holdfast/monitoring";
-import { unlessCode } from "@holdfast/platform-node/internal";
 import { makeFolder } from "@holdfast/volume-node";
 import type { Bucket, BucketEntry, ListOptions, Range } from "./bucket.ts";
 import { type FolderCall, onDisk } from "./folder-calls.ts";
@@ -98,7 +98,7 @@ export class FolderBucket implements Bucket {
   delete(key: string, signal: AbortSignal): Promise<void> {
     return this.#unlessMissing(signal, async () => {
       await rm(join(this.address, key), { force: true });
-      await unlessCode(this.#removeFoldersAbove(key), "ENOTEMPTY", "EEXIST", "ENOTDIR", "EBUSY");
+      await unlessError(this.#removeFoldersAbove(key), "ENOTEMPTY", "EEXIST", "ENOTDIR", "EBUSY");
     });
   }
 
@@ -144,7 +144,7 @@ export class FolderBucket implements Bucket {
   #unlessMissing<T>(signal: AbortSignal, work: () => Promise<T>): Promise<T | undefined> {
     return onDisk(
       this.#call(signal),
-      async () => (await unlessCode(work(), "ENOENT")) ?? void (await stat(this.address)),
+      async () => (await unlessError(work(), "ENOENT")) ?? void (await stat(this.address)),
     );
   }
 
@@ -168,6 +168,6 @@ async function readRange(file: FileHandle, { start, length }: Range): Promise<Ui
 
 /** The real path of a folder that may not exist yet. It ends with a separator. */
 async function withoutLinks(path: string): Promise<string> {
-  const real = dirname(path) === path ? path : await unlessCode(realpath(path), "ENOENT");
+  const real = dirname(path) === path ? path : await unlessError(realpath(path), "ENOENT");
   return join(real ?? join(await withoutLinks(dirname(path)), basename(path)), sep);
 }

@@ -2,7 +2,7 @@
 import { readdir, readFile } from "node:fs/promises";
 import { join } from "node:path";
 import { Readable } from "node:stream";
-import { unlessCode } from "@holdfast/platform-node/internal";
+import { unlessError } from "@holdfast/environment/internal";
 import { statOf } from "@holdfast/volume-node";
 import { type FolderCall, onDisk } from "./folder-calls.ts";
 import { writeThroughPart } from "./folder-parts.ts";
@@ -28,7 +28,7 @@ export async function ignoreForGit(call: FolderCall, folder: string): Promise<vo
 
 async function missingKey(address: string, folder: string): Promise<string | undefined> {
   if ((await readdir(address)).every((name) => OWN.includes(name) || name.endsWith(".part"))) return NAME;
-  const text = await unlessCode(readFile(join(address, NAME), "utf8"), "ENOENT", "EACCES");
+  const text = await unlessError(readFile(join(address, NAME), "utf8"), "ENOENT", "EACCES");
   const key = `${folder}/${NAME}`;
   return text === AT_THE_TOP || (await statOf(join(address, key))) !== undefined ? undefined : key;
 }

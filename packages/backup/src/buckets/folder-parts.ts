@@ -13,11 +13,11 @@ import {
   OWNER_MODE,
   signalWithin,
   unlessAborted,
+  unlessError,
   VOLUME_MODE,
 } from "@holdfast/environment/internal";
 import { wallClockMs } from "@holdfast/environment/real-time";
 import { rename, rm, syncFile } from "@holdfast/host/internal";
-import { unlessCode } from "@holdfast/platform-node/internal";
 import { handOver, makeFolder, statOf, syncFolder } from "@holdfast/volume-node";
 import { type FolderCall, inSlot, onDisk } from "./folder-calls.ts";
 
@@ -100,7 +100,7 @@ export async function removeAbandonedParts(folder: string): Promise<void> {
     const part = join(folder, name);
     const facts = PART.test(name) && !ownParts.has(part) ? await statOf(part) : undefined;
     if (facts?.isFile() === true && wallClockMs() - facts.mtimeMs > ABANDONED_MS)
-      await unlessCode(rm(part, { force: true }), "EPERM", "EACCES");
+      await unlessError(rm(part, { force: true }), "EPERM", "EACCES");
   }
 }
 

@@ -5,8 +5,7 @@
 import { stat } from "node:fs/promises";
 import { resolve } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
-import { encodeJson } from "@holdfast/environment/internal";
-import { unlessCode } from "@holdfast/platform-node/internal";
+import { encodeJson, unlessError } from "@holdfast/environment/internal";
 import type { BackupParts, Member } from "@holdfast/member/internal";
 import type { BackupStop } from "@holdfast/volume/internal";
 import type { Link } from "../format/names.ts";
@@ -87,7 +86,7 @@ export async function identityOf(url: string): Promise<FileIdentity> {
   const given = devicePath(url);
   if (given === undefined) return {};
   const path = resolve(given);
-  const facts = await unlessCode(stat(path, { bigint: true }), "ENOENT", "ENOTDIR", "EACCES");
+  const facts = await unlessError(stat(path, { bigint: true }), "ENOENT", "ENOTDIR", "EACCES");
   if (facts?.isFile() !== true) return {};
   return {
     inode: String(facts.ino),

@@ -1,8 +1,8 @@
 /* Reads the moment that was asked for, or fails and names the newest earlier one that can be read. It never gives another moment. */
 import { type Logger, SILENT_LOGGER } from "@holdfast/environment";
-import { encodeJson } from "@holdfast/environment/internal";
+import { encodeJson, unlessError } from "@holdfast/environment/internal";
 import { BackupError, type Member, type RestoreEnd } from "@holdfast/member/internal";
-import { nodeClock, unlessCode } from "@holdfast/platform-node/internal";
+import { nodeClock } from "@holdfast/platform-node/internal";
 import type { MomentOutline } from "@holdfast/volume-node";
 import { readVolumeFacts } from "../format/catalog.ts";
 import { claimOf } from "../format/claim-names.ts";
@@ -208,7 +208,7 @@ async function finishDraft(
 /** The `keepMs` in the newest readable piece. Damaged pieces are skipped: the restore reports one only if it needs that piece. */
 async function lastKeepMs(access: BucketAccess, pieces: readonly Piece[]): Promise<number | undefined> {
   for (const piece of pieces.toSorted((a, b) => b.to.number - a.to.number)) {
-    const facts = await unlessCode(readVolumeFacts(access, piece), "ERR_HOLDFAST_BACKUP_DAMAGED");
+    const facts = await unlessError(readVolumeFacts(access, piece), "ERR_HOLDFAST_BACKUP_DAMAGED");
     if (facts !== undefined) return facts.keepMs;
   }
   return undefined;

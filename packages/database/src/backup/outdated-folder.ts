@@ -9,9 +9,9 @@ import { lstat, mkdir } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import type { Outdated } from "@holdfast/backup";
 import { isOnNetwork } from "@holdfast/block-device/internal";
-import { sleep } from "@holdfast/environment/internal";
+import { sleep, unlessError } from "@holdfast/environment/internal";
 import { rename, rm } from "@holdfast/host/internal";
-import { nodeClock, unlessCode } from "@holdfast/platform-node/internal";
+import { nodeClock } from "@holdfast/platform-node/internal";
 import { draftsIn, newDraftPath, type VolumePort } from "@holdfast/volume-node";
 import { VOLUME_NAME } from "@holdfast/volume/internal";
 import { FORMER_NAME } from "../opening/folder.ts";
@@ -68,7 +68,7 @@ export async function leaveOutdated(
     if (company === "alone" && !(await lasting.repeat((volume) => isStillInBackup(volume, signal), signal)))
       throw refusal;
     await scope.close({ signal });
-    if (company === "alone" && !SharedVolume.has(found)) await unlessCode(moveAside(url, draft), "ENOENT");
+    if (company === "alone" && !SharedVolume.has(found)) await unlessError(moveAside(url, draft), "ENOENT");
   } finally {
     await rm(draft, { recursive: true, force: true });
   }

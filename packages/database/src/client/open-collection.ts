@@ -1,6 +1,6 @@
 /* Opens the collections of a client. */
 import type { RecordWriter } from "@holdfast/collection";
-import { hasCode, signalOf, type SignalOptions } from "@holdfast/environment/internal";
+import { hasCode, signalOf, type SignalOptions, unlessError } from "@holdfast/environment/internal";
 import { AnyDataset, type TransactionPart } from "@holdfast/datasets/internal";
 import {
   COLLECTION_DEFINITIONS,
@@ -9,7 +9,6 @@ import {
   isCollection,
 } from "@holdfast/item-store/internal";
 import { CallChecks, type Surroundings } from "@holdfast/mistakes";
-import { unlessCode } from "@holdfast/platform-node/internal";
 import {
   ClientItems,
   type Connection,
@@ -132,10 +131,10 @@ async function openDataset(
   { create, signal }: { readonly create: boolean; readonly signal: AbortSignal | undefined },
 ): Promise<DatasetInfo> {
   const find = (): Promise<DatasetInfo> => findDataset(connection, name, signal);
-  const found = await (create ? unlessCode(find(), "ERR_HOLDFAST_DATASET_UNKNOWN") : find());
+  const found = await (create ? unlessError(find(), "ERR_HOLDFAST_DATASET_UNKNOWN") : find());
   if (found !== undefined) return found;
   const make = (parents: boolean): Promise<unknown> =>
-    unlessCode(
+    unlessError(
       volume.createDataset(name, { parents, properties: { user: COLLECTION_PROPERTIES }, signal }),
       "ERR_HOLDFAST_DATASET_EXISTS",
     );

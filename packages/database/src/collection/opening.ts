@@ -1,8 +1,8 @@
 /* Opens the collections of one call, for a member and for a client. None is created or written before all have passed their rehearsals. */
 import { applyReleases, type CollectionRehearsal, tryReleases } from "@holdfast/collection";
-import { cancellable, defer, warnProgrammer } from "@holdfast/environment/internal";
+import { cancellable, defer, unlessError, warnProgrammer } from "@holdfast/environment/internal";
 import { isInMigration, outsideBodies } from "@holdfast/mistakes";
-import { backgroundClock, unlessCode } from "@holdfast/platform-node/internal";
+import { backgroundClock } from "@holdfast/platform-node/internal";
 import { type Accessors, openOver, type Opened, releaseOf, type Wanted } from "./handle.ts";
 import type { Opening } from "./options.ts";
 
@@ -113,7 +113,7 @@ async function findAll(door: Door, all: readonly Wanted[]): Promise<Map<Wanted, 
     const finding = door.reach(own, { create: false });
     const reached = await (own.create === false
       ? finding
-      : unlessCode(finding, "ERR_HOLDFAST_DATASET_UNKNOWN"));
+      : unlessError(finding, "ERR_HOLDFAST_DATASET_UNKNOWN"));
     if (reached !== undefined) found.set(own, reached);
   }
   return found;

@@ -3,7 +3,6 @@ import type { CollectionRehearsal, IndexDeclarations } from "@holdfast/collectio
 import { refusalOf } from "@holdfast/datasets/internal";
 import { outsideBodies } from "@holdfast/mistakes";
 import type { DatabaseStatus } from "@holdfast/monitoring";
-import { unlessCode } from "@holdfast/platform-node/internal";
 import { flushBackup, type ValueEncoding, Volume, type VolumePort } from "@holdfast/volume-node";
 import {
   cancellable,
@@ -11,6 +10,7 @@ import {
   optionsOf,
   signalOf,
   type SignalOptions,
+  unlessError,
 } from "@holdfast/environment/internal";
 import { isLedgerName } from "../limits/ledger-name.ts";
 import type { QueueOptions } from "../queue/options.ts";
@@ -166,7 +166,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     let id: bigint | undefined;
     const destroy = async (volume: VolumePort): Promise<void> => {
       const listing = volume.member.datasetInfos({ under: name, signal });
-      const infos = (await unlessCode(listing, "ERR_HOLDFAST_DATASET_UNKNOWN")) ?? [];
+      const infos = (await unlessError(listing, "ERR_HOLDFAST_DATASET_UNKNOWN")) ?? [];
       const [found] = infos;
       // On a retry, the earlier attempt may have destroyed the dataset already. A new dataset with that name must stay.
       if (id !== undefined && found?.id !== id) return;

@@ -2,7 +2,7 @@
  * Opens a dataset of a database, and creates it if it is missing. After a rejoin, the handle finds the dataset by
  * identity, not by name.
  */
-import { cancellable } from "@holdfast/environment/internal";
+import { cancellable, unlessError } from "@holdfast/environment/internal";
 import {
   COLLECTION_PROPERTIES,
   collectionRefusal,
@@ -13,7 +13,6 @@ import {
 } from "@holdfast/item-store/internal";
 import { MemberItems, type Mistake } from "@holdfast/datasets/internal";
 import { CallChecks, isInMigration } from "@holdfast/mistakes";
-import { unlessCode } from "@holdfast/platform-node/internal";
 import { encodingOf } from "@holdfast/values";
 import type { VolumePort } from "@holdfast/volume-node";
 import { DatasetEncoding } from "./dataset-encoding.ts";
@@ -136,9 +135,9 @@ async function openOrCreate(
   name: string,
   properties: DatasetProperties,
 ): Promise<DatasetPort> {
-  const found = await unlessCode(volume.dataset(name), "ERR_HOLDFAST_DATASET_UNKNOWN");
+  const found = await unlessError(volume.dataset(name), "ERR_HOLDFAST_DATASET_UNKNOWN");
   if (found !== undefined) return found;
-  const made = await unlessCode(
+  const made = await unlessError(
     volume.member.catalog.createPort(name, { parents: true, properties }),
     "ERR_HOLDFAST_DATASET_EXISTS",
   );

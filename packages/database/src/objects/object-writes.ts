@@ -4,9 +4,16 @@
  * An object changes by one commit. The next membership learns from the receipt whether that commit was made. If not, it writes bytes
  * again from their start, and continues a stream after the part that the server has recorded (docs/internals/protocols/recovery.md).
  */
-import { BLOCK_BYTES, cancellable, checkLive, defer, KIB, ownBytes } from "@holdfast/environment/internal";
+import {
+  BLOCK_BYTES,
+  cancellable,
+  checkLive,
+  defer,
+  KIB,
+  ownBytes,
+  unlessError,
+} from "@holdfast/environment/internal";
 import { UploadTrail } from "@holdfast/member/internal";
-import { unlessCode } from "@holdfast/platform-node/internal";
 import { NoSpaceError } from "@holdfast/volume";
 import {
   type AppendOptions,
@@ -115,7 +122,7 @@ export class ObjectWrites {
       const { availableBlocks } = await volume.member.statfs({ signal });
       if (availableBlocks < neededBlocks) throw new NoSpaceError(neededBlocks, "an object");
     };
-    await unlessCode(this.#shared.withRoom(volume, sizeBytes, probe), "ERR_HOLDFAST_NO_SPACE");
+    await unlessError(this.#shared.withRoom(volume, sizeBytes, probe), "ERR_HOLDFAST_NO_SPACE");
   }
 }
 

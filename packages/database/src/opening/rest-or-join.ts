@@ -5,10 +5,9 @@
  * they never join such a format: they read it at rest, or wait until the process of this release that has it open has upgraded it.
  */
 import { openBlockDevice } from "@holdfast/block-device";
-import { DeviceError, hasCode, isError, sleep } from "@holdfast/environment/internal";
+import { DeviceError, hasCode, isError, sleep, unlessError } from "@holdfast/environment/internal";
 import { openForCopies } from "@holdfast/member/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { unlessCode } from "@holdfast/platform-node/internal";
 import {
   hasEarlierFormat,
   openByPlan,
@@ -79,7 +78,7 @@ async function pauseForUpgrade(opening: Opening): Promise<void> {
 /** Opens the volume read-only without joining it. Returns undefined if a process has the volume open. */
 function openAtRest(url: string, options: OpenVolumeOptions): Promise<VolumePort | undefined> {
   const opened = openByPlan(url, { ...options, readOnly: true }, { read: openForCopies });
-  return unlessCode(opened, "ERR_HOLDFAST_NO_REST");
+  return unlessError(opened, "ERR_HOLDFAST_NO_REST");
 }
 
 /** Tells a handle that only reads why it had to open the volume for writing. */

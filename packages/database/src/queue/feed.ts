@@ -4,7 +4,7 @@
  * Subscribers share one watch, and those that begin together share a request. So an event costs the same even with thousands of
  * waiters. The watch waits for no subscriber, because the log of a small database keeps less than one burst of jobs.
  */
-import { type Cancel, hasCode } from "@holdfast/environment/internal";
+import { type Cancel, hasCode, unlessError } from "@holdfast/environment/internal";
 import type { Watcher, WatchEvent } from "@holdfast/item-store";
 import {
   type EventBatch,
@@ -15,7 +15,6 @@ import {
   type StoredEvent,
 } from "@holdfast/job-queue/internal";
 import { nodeClock } from "@holdfast/platform-node";
-import { unlessCode } from "@holdfast/platform-node/internal";
 import { Items } from "../items/items.ts";
 import { WriteQueues } from "../order/call-line.ts";
 import type { ItemsParts } from "../transactions/transaction-types.ts";
@@ -120,7 +119,7 @@ export class Feed {
 
   async #sightAll(ids: readonly string[]): Promise<readonly Sight[]> {
     const mayWatch = this.#watcher !== undefined || nodeClock.now() >= this.#unwatchedUntilMs;
-    const followed = mayWatch ? await unlessCode(this.#follow(ids), TOO_MANY) : undefined;
+    const followed = mayWatch ? await unlessError(this.#follow(ids), TOO_MANY) : undefined;
     const { serial, jobs } = followed ?? (await this.#poll(ids));
     return jobs.map((job) => ({ ...job, serial }));
   }

@@ -1,7 +1,7 @@
 /* A worker's access to its queue. If the queue is destroyed, the worker continues with the next queue of the same name. */
 import { decodeValues } from "@holdfast/datasets/internal";
+import { unlessError } from "@holdfast/environment/internal";
 import { type Ask, QUEUES_DATASET } from "@holdfast/job-queue/internal";
-import { unlessCode } from "@holdfast/platform-node/internal";
 import { openOwnItems } from "../items/open-dataset.ts";
 import type { ItemsParts } from "../transactions/transaction-types.ts";
 import { askOf, USUAL_BYTES } from "./requests.ts";
@@ -53,7 +53,7 @@ export class WorkedQueue {
       durability,
       signal,
     });
-    const parts = await unlessCode(opening, "ERR_HOLDFAST_DATASET_UNKNOWN");
+    const parts = await unlessError(opening, "ERR_HOLDFAST_DATASET_UNKNOWN");
     if (parts === undefined) return;
     this.#parts = parts;
     this.isDestroyed = false;

@@ -3,8 +3,7 @@ import { readdir, readFile, writeFile } from "node:fs/promises";
 import { dirname, join, sep } from "node:path";
 import { buffer } from "node:stream/consumers";
 import { type Bucket, openBucket, TIMES, withMoment } from "@holdfast/backup";
-import { SILENT_LOGGER } from "@holdfast/environment";
-import { unlessCode } from "@holdfast/platform-node/internal";
+import { SILENT_LOGGER, unlessError } from "@holdfast/environment/internal";
 import { restoreVolumeBy } from "@holdfast/volume-node";
 import { newFolder } from "@holdfast/workplace";
 import { onTestFinished, vi } from "vitest";
@@ -82,7 +81,7 @@ export async function backedUp(settings: Partial<ContinuousBackupOptions> = {}, 
 /** Containers have their databases at one path, which the folders of a test cannot. So this lets any folder follow the present claims. */
 export async function unbind(address: string): Promise<void> {
   for (const path of await filesBelow(join(address, "claims"))) {
-    const text = (await unlessCode(readFile(path, "utf8"), "ENOENT")) ?? "";
+    const text = (await unlessError(readFile(path, "utf8"), "ENOENT")) ?? "";
     if (text.includes("bound: yes"))
       await writeFile(path, text.replace("bound: yes", "bound: not"), { flag: "r+" });
   }
@@ -113,7 +112,7 @@ export async function onPut(address: string, check: (key: string) => Promise<voi
 /** A running database may delete a folder meanwhile. */
 async function filesBelow(folder: string): Promise<string[]> {
   const paths: string[] = [];
-  for (const entry of (await unlessCode(readdir(folder, { withFileTypes: true }), "ENOENT")) ?? [])
+  for (const entry of (await unlessError(readdir(folder, { withFileTypes: true }), "ENOENT")) ?? [])
     paths.push(
       ...(entry.isDirectory() ? await filesBelow(join(folder, entry.name)) : [join(folder, entry.name)]),
     );

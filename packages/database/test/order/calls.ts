@@ -1,5 +1,5 @@
 /* The calls of random programs. Each says how it is made, and what it does to a `Map`. */
-import { unlessCode } from "@holdfast/platform-node/internal";
+import { unlessError } from "@holdfast/environment/internal";
 import type { SessionData } from "express-session";
 import * as fc from "fast-check";
 import type { Items } from "../../src/index.ts";
@@ -279,7 +279,7 @@ let snapshotsCount = 0;
 
 function snapshot(part: Name): Call {
   const make = async (items: Items<string>): Promise<unknown> => {
-    const taken = await unlessCode(items.snapshot(`s${(snapshotsCount += 1)}`), "mistake.snapshot");
+    const taken = await unlessError(items.snapshot(`s${(snapshotsCount += 1)}`), "mistake.snapshot");
     // The refusal says that "main" was empty at the place of the call.
     if (taken === undefined) return [];
     const { name } = taken;

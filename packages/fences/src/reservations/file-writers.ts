@@ -1,8 +1,7 @@
 /* Finds the processes that have a file open for writing, in /proc. */
 import { type BigIntStats, constants } from "node:fs";
 import { lstat, readdir, readlink, stat } from "node:fs/promises";
-import { hasCode } from "@holdfast/environment/internal";
-import { unlessCode } from "@holdfast/platform-node/internal";
+import { hasCode, unlessError } from "@holdfast/environment/internal";
 
 /** The processes that may write to a file. */
 export interface FileWriters {
@@ -42,7 +41,7 @@ async function writesTo(link: string, isFile: (facts: BigIntStats) => boolean): 
   // The permissions of the link show how the file was opened.
   if ((((await unlessGone(lstat(link)))?.mode ?? 0) & constants.S_IWUSR) === 0) return false;
   // Files of a broken mount, or of another user's FUSE program, cannot be examined. No disk is opened through those.
-  const facts = await unlessCode(
+  const facts = await unlessError(
     stat(link, { bigint: true }),
     "ENOENT",
     "ESRCH",
@@ -58,5 +57,5 @@ async function list(folder: string): Promise<readonly string[]> {
 }
 
 function unlessGone<T>(looking: Promise<T>): Promise<T | undefined> {
-  return unlessCode(looking, "ENOENT", "ESRCH");
+  return unlessError(looking, "ENOENT", "ESRCH");
 }

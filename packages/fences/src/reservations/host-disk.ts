@@ -3,9 +3,8 @@ import { constants } from "node:fs";
 import { open, readFile, readlink, realpath, stat } from "node:fs/promises";
 import { basename, dirname } from "node:path";
 import { devicePath, type OpenedBlockDevice } from "@holdfast/block-device/internal";
-import { deferAsync } from "@holdfast/environment/internal";
+import { deferAsync, unlessError } from "@holdfast/environment/internal";
 import { runProgram } from "@holdfast/host/internal";
-import { unlessCode } from "@holdfast/platform-node/internal";
 import { advising, FenceSetupError } from "../fence-setup-error.ts";
 import { findWriters } from "./file-writers.ts";
 import { NvmeDisk } from "./nvme-disk.ts";
@@ -68,7 +67,7 @@ function tool(program: string, remedy: string): RunTool {
 }
 
 async function checkSight(): Promise<void> {
-  const namespace = await unlessCode(readlink("/proc/1/ns/pid"), "EACCES", "EPERM", "ENOENT");
+  const namespace = await unlessError(readlink("/proc/1/ns/pid"), "EACCES", "EPERM", "ENOENT");
   if (namespace !== HOST_NAMESPACE) throw blind("all processes");
 }
 
@@ -85,7 +84,7 @@ async function whileUnwritten(
 ): Promise<Obstacle | undefined> {
   await checkSight();
   // The kernel grants this to one process of all containers. So no other process registers, writes and is fenced between look and action.
-  const exclusive = await unlessCode(open(path, constants.O_RDONLY | constants.O_EXCL), "EBUSY");
+  const exclusive = await unlessError(open(path, constants.O_RDONLY | constants.O_EXCL), "EBUSY");
   if (exclusive === undefined)
     return { problem: "it is mounted, a path of dm-multipath, or in exclusive use", remedy: "end that use" };
   await using _ = deferAsync(() => exclusive.close());
@@ -112,5 +111,5 @@ function named(pids: readonly number[]): string {
 }
 
 function attribute(path: string): Promise<string | undefined> {
-  return unlessCode(readFile(path, "utf8"), "ENOENT");
+  return unlessError(readFile(path, "utf8"), "ENOENT");
 }

@@ -9,7 +9,6 @@ import {
   type Logger,
   type SignalOptions,
   signalWithin,
-  SILENT_LOGGER,
 } from "@holdfast/environment/internal";
 import { type Overview, readsOfDataset, reused } from "@holdfast/monitoring";
 import type { Volume } from "@holdfast/volume-node";
@@ -85,11 +84,7 @@ const ENDED = "This process is no longer a member of the volume.";
 export class StatusSite {
   readonly #volume: () => ShownVolume | undefined;
   readonly #basePath: string;
-  readonly #allowedHosts: readonly string[];
-  readonly #access: StatusAccess;
-  readonly #showJobData: boolean;
-  readonly #log: Logger;
-  readonly #diskFailure: () => unknown;
+  readonly #options: SiteOptions;
   readonly #probe = reused(
     () =>
       this.#ask(READY_WAIT_MS, async (volume, signal) => {
@@ -105,25 +100,10 @@ export class StatusSite {
   #waitingCount = 0;
   #fsid: bigint | undefined;
 
-  constructor(
-    volume: () => ShownVolume | undefined,
-    {
-      basePath = "",
-      allowedHosts = [],
-      showJobData = false,
-      log = SILENT_LOGGER,
-      diskFailure,
-      token,
-      authorize,
-    }: SiteOptions,
-  ) {
+  constructor(volume: () => ShownVolume | undefined, options: SiteOptions) {
     this.#volume = volume;
-    this.#basePath = basePath.replace(/\/$/, "");
-    this.#allowedHosts = allowedHosts;
-    this.#access = { token, authorize };
-    this.#showJobData = showJobData;
-    this.#log = log;
-    this.#diskFailure = diskFailure;
+    this.#basePath = options.basePath?.replace(/\/$/, "") ?? "";
+    this.#options = options;
   }
 
   /**
@@ -163,7 +143,7 @@ export class StatusSite {
     if (request.method !== "GET" && request.method !== "HEAD")
       throw new HttpRefusal(405, "this server is read-only");
     const { path, token } =
-      routeOf(pathsBelow(this.#basePath, target), this.#access.token !== undefined) ?? {};
+      routeOf(pathsBelow(this.#basePath, target), this.#options.token !== undefined) ?? {};
     if (path === "healthz") {
       if (this.#volume()?.hasEnded === true) return [503, TEXT, `${ENDED}\n`];
       if (this.#waitingCount < WAITING_MAX && (await this.#wait(this.#probe)) === "replaced")
@@ -179,14 +159,14 @@ export class StatusSite {
       if (refusal === "lost" || refusal === "replaced") throw new HttpRefusal(503, SUPERSEDED);
       return [200, TEXT, "ok\n"];
     }
-    checkHost(target.authority, this.#allowedHosts);
+    checkHost(target.authority, this.#options.allowedHosts ?? []);
     if (path === undefined)
       throw new HttpRefusal(404, "there are /, /metrics, /healthz, /readyz, /status.json and /grafana.json");
     if (path === "grafana.json")
       return [200, JSON_TYPE, `${JSON.stringify(grafanaDashboard(), undefined, 2)}\n`];
-    const isOpen = !(await isAdmitted(request, token, this.#access));
+    const isOpen = !(await isAdmitted(request, token, this.#options));
     if (path === "" && target.query.has("queue")) {
-      const shows = isOpen ? "counts" : this.#showJobData ? "data" : "jobs";
+      const shows = isOpen ? "counts" : this.#options.showJobData === true ? "data" : "jobs";
       const query = { ...queueQueryOf(target.query), shows } as const;
       return pageOf(await this.#wait(() => this.#lookAtQueue(query)), queuePage);
     }
@@ -247,7 +227,7 @@ export class StatusSite {
    * disk's error names the device.
    */
   #diskRefusal(): HttpRefusal | undefined {
-    const failure = deviceTroubleOf(this.#diskFailure());
+    const failure = deviceTroubleOf(this.#options.diskFailure());
     if (failure === undefined) return undefined;
     const codes = [failure.code, codeOf(failure.cause)].filter((code) => code !== undefined);
     return new HttpRefusal(503, `The disk fails (${codes.join(", ")}), so this process cannot write.`);
@@ -259,7 +239,7 @@ export class StatusSite {
    */
   #refusalFor(error: unknown): HttpRefusal {
     if (error instanceof HttpRefusal) return error;
-    this.#log.warn({ event: "http.failed", err: error }, "a request failed");
+    this.#options.log?.warn({ event: "http.failed", err: error }, "a request failed");
     return new HttpRefusal(
       500,
       `The status cannot be read${error instanceof HoldfastError ? ` (${error.code})` : ""}: see the member's log.`,

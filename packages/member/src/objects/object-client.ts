@@ -41,6 +41,7 @@ import {
   ReceiptReply,
   ReceiptRequest,
 } from "@holdfast/volume/internal";
+import type { MessageCodec } from "@holdfast/wire-format";
 import type { ServerLink } from "../link/server-link.ts";
 
 /**
@@ -69,28 +70,20 @@ export class ObjectClient {
     this.#link = link;
   }
 
-  async stores(request: StoresRequest, asking: Asking): Promise<StoresReply> {
-    return StoresReply.decode(
-      await this.#request(ObjectCommand.stores, StoresRequest.encode(request), asking),
-    );
+  stores(request: StoresRequest, asking: Asking): Promise<StoresReply> {
+    return this.#request(ObjectCommand.stores, StoresRequest.encode(request), StoresReply, asking);
   }
 
-  async open(request: OpenObjectRequest, asking: Asking): Promise<OpenObjectReply> {
-    return OpenObjectReply.decode(
-      await this.#request(ObjectCommand.open, OpenObjectRequest.encode(request), asking),
-    );
+  open(request: OpenObjectRequest, asking: Asking): Promise<OpenObjectReply> {
+    return this.#request(ObjectCommand.open, OpenObjectRequest.encode(request), OpenObjectReply, asking);
   }
 
-  async locate(request: LocateRequest, asking: Asking): Promise<LocatedExtents> {
-    return LocatedExtents.decode(
-      await this.#request(ObjectCommand.locate, LocateRequest.encode(request), asking),
-    );
+  locate(request: LocateRequest, asking: Asking): Promise<LocatedExtents> {
+    return this.#request(ObjectCommand.locate, LocateRequest.encode(request), LocatedExtents, asking);
   }
 
-  async list(request: ListObjectsRequest, asking: Asking): Promise<ListObjectsReply> {
-    return ListObjectsReply.decode(
-      await this.#request(ObjectCommand.list, ListObjectsRequest.encode(request), asking),
-    );
+  list(request: ListObjectsRequest, asking: Asking): Promise<ListObjectsReply> {
+    return this.#request(ObjectCommand.list, ListObjectsRequest.encode(request), ListObjectsReply, asking);
   }
 
   /** Releases pins. It bypasses the queue, because queued requests may need the pins that it frees. */
@@ -99,21 +92,24 @@ export class ObjectClient {
   }
 
   async changeKeep(command: number, request: KeepRequest): Promise<void> {
-    await this.#request(command, KeepRequest.encode(request), {});
+    await this.#request(command, KeepRequest.encode(request), { decode: () => {} }, {});
   }
 
-  async readKeep(request: KeepRequest, asking: Asking): Promise<KeepPage> {
-    return KeepPage.decode(await this.#request(ObjectCommand.readKeep, KeepRequest.encode(request), asking));
+  readKeep(request: KeepRequest, asking: Asking): Promise<KeepPage> {
+    return this.#request(ObjectCommand.readKeep, KeepRequest.encode(request), KeepPage, asking);
   }
 
   async putStore(request: Unnumbered<PutStoreRequest>, asking: Asking): Promise<StoreOutcome> {
-    const encode = (numbers: Operation): Uint8Array => PutStoreRequest.encode({ ...numbers, ...request });
-    return StoreOutcome.decode(await this.#operation(ObjectCommand.putStore, encode, asking));
+    return StoreOutcome.decode(
+      await this.#operation(ObjectCommand.putStore, PutStoreRequest, request, asking),
+    );
   }
 
   async dropStore(name: string, asking: Asking): Promise<boolean> {
-    const encode = (numbers: Operation): Uint8Array => DropStoreRequest.encode({ ...numbers, name });
-    return StoreOutcome.decode(await this.#operation(ObjectCommand.dropStore, encode, asking)).store !== 0;
+    return (
+      StoreOutcome.decode(await this.#operation(ObjectCommand.dropStore, DropStoreRequest, { name }, asking))
+        .store !== 0
+    );
   }
 
   async takeBlocks(request: Unnumbered<TakeObjectBlocksRequest>): Promise<Extent> {
@@ -123,55 +119,55 @@ export class ObjectClient {
   }
 
   async record(request: Unnumbered<RecordExtentsRequest>, asking: Asking): Promise<RecordExtentsReply> {
-    const encode = (numbers: Operation): Uint8Array =>
-      RecordExtentsRequest.encode({ ...numbers, ...request });
-    return RecordExtentsReply.decode(await this.#operation(ObjectCommand.record, encode, asking));
+    return RecordExtentsReply.decode(
+      await this.#operation(ObjectCommand.record, RecordExtentsRequest, request, asking),
+    );
   }
 
   async publish(request: Unnumbered<PublishObjectRequest>, asking: Asking): Promise<ObjectHead> {
-    const encode = (numbers: Operation): Uint8Array =>
-      PublishObjectRequest.encode({ ...numbers, ...request });
-    return ObjectHead.decode(await this.#operation(ObjectCommand.publish, encode, asking));
+    return ObjectHead.decode(
+      await this.#operation(ObjectCommand.publish, PublishObjectRequest, request, asking),
+    );
   }
 
   async adopt(request: Unnumbered<AdoptDraftRequest>, asking: Asking): Promise<ObjectHead> {
-    const encode = (numbers: Operation): Uint8Array => AdoptDraftRequest.encode({ ...numbers, ...request });
-    return ObjectHead.decode(await this.#operation(ObjectCommand.adopt, encode, asking));
+    return ObjectHead.decode(await this.#operation(ObjectCommand.adopt, AdoptDraftRequest, request, asking));
   }
 
   /** Fetches an evicted member's receipt. Resolves once that member has been removed. */
-  async receipt(request: ReceiptRequest, asking: Asking): Promise<ReceiptReply> {
-    return ReceiptReply.decode(
-      await this.#request(Command.readReceipt, ReceiptRequest.encode(request), asking),
-    );
+  receipt(request: ReceiptRequest, asking: Asking): Promise<ReceiptReply> {
+    return this.#request(Command.readReceipt, ReceiptRequest.encode(request), ReceiptReply, asking);
   }
 
   async abandon(draft: number): Promise<void> {
-    await this.#operation(
-      ObjectCommand.abandon,
-      (numbers) => AbandonDraftRequest.encode({ ...numbers, draft }),
-      {},
-    );
+    await this.#operation(ObjectCommand.abandon, AbandonDraftRequest, { draft }, {});
   }
 
   async delete(request: Unnumbered<DeleteObjectRequest>, asking: Asking): Promise<boolean> {
-    const encode = (numbers: Operation): Uint8Array => DeleteObjectRequest.encode({ ...numbers, ...request });
-    return RemovalReply.decode(await this.#operation(ObjectCommand.delete, encode, asking)).wasThere;
+    return RemovalReply.decode(
+      await this.#operation(ObjectCommand.delete, DeleteObjectRequest, request, asking),
+    ).wasThere;
   }
 
-  #request(command: number, body: Uint8Array, asking: Asking): Promise<Uint8Array> {
-    const answer = send(this.#requests, asking, () => this.#link.request(command, body, asking.signal));
-    return cancellable(answer, asking.signal, "the request");
-  }
-
-  #operation(
+  async #request<Reply>(
     command: number,
-    encode: (numbers: Operation) => Uint8Array,
+    body: Uint8Array,
+    reply: Pick<MessageCodec<Reply>, "decode">,
+    asking: Asking,
+  ): Promise<Reply> {
+    const answer = send(this.#requests, asking, () => this.#link.request(command, body, asking.signal));
+    return reply.decode(await cancellable(answer, asking.signal, "the request"));
+  }
+
+  #operation<Fields>(
+    command: number,
+    codec: Pick<MessageCodec<Operation & NoInfer<Fields>>, "encode">,
+    fields: Fields,
     asking: Asking,
   ): Promise<Uint8Array> {
     const numbered = (numbers: Operation): Uint8Array => {
       asking.onSend?.(numbers.operation);
-      return encode(numbers);
+      return codec.encode({ ...numbers, ...fields });
     };
     return send(this.#operations, asking, () => this.#link.operation(command, numbered));
   }

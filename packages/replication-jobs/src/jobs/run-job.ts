@@ -12,7 +12,7 @@ import {
   suggestedCommand,
   type TransferStep,
 } from "@holdfast/environment";
-import { COPY_MARK, type CopyMark, hasCode, messageOf } from "@holdfast/environment/internal";
+import { COPY_MARK, type CopyMark, endsWithin, hasCode, messageOf } from "@holdfast/environment/internal";
 import {
   type DatasetOutcome,
   keepUnfinishedAt,
@@ -827,8 +827,5 @@ function given<K extends string, T>(name: K, value: T | undefined): { readonly [
 }
 
 async function closeAll(sides: readonly Side[], clock: Clock): Promise<void> {
-  const late = Promise.withResolvers<void>();
-  const cancelTimer = clock.at(clock.now() + CLOSE_MS, () => late.resolve());
-  await Promise.race([Promise.allSettled(sides.map((side) => side.close())), late.promise]);
-  cancelTimer();
+  await endsWithin(Promise.allSettled(sides.map((side) => side.close())), { clock, ms: CLOSE_MS });
 }

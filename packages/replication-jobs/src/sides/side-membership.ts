@@ -120,9 +120,8 @@ export function sideCalls(
       }
     },
     async *iterate(call) {
-      const release = endpoints.hold();
+      using _ = defer(endpoints.hold());
       let membership: Membership | undefined;
-      using _ = defer(release);
       try {
         const bound = await endpoints.current(undefined);
         membership = bound.membership;

@@ -9,7 +9,6 @@ import { devicePath } from "@holdfast/block-device/internal";
 import { LocationError } from "@holdfast/database";
 import {
   hexId,
-  invariant,
   OWNER_MODE,
   pathOperand,
   suggestedCommand,
@@ -52,10 +51,7 @@ export function volumeSide(side: VolumeSide, { mayCreate, ...options }: VolumeSi
     });
   };
   const copy = <T>(call: (calls: VolumeCopyCalls) => Promise<T>, way: "use" | "read" = "use"): Promise<T> =>
-    membership[way](({ volume: { copying } }) => {
-      invariant(copying !== undefined, "a volume of this release copies its stores");
-      return call(copying);
-    });
+    membership[way](({ volume }) => call(volume.copying));
   return {
     nameOf: (path) => sideText({ ...side, root: [root, path].filter((part) => part !== "").join("/") }),
     traits: async () => VOLUME_TRAITS,
@@ -63,9 +59,7 @@ export function volumeSide(side: VolumeSide, { mayCreate, ...options }: VolumeSi
       if (await isMissing(url)) return;
       if (!(await hasEarlierFormat(url)))
         return yield* membership.iterate((endpoint) => endpoint.datasets(signal));
-      yield* await membership.read(async (endpoint) => {
-        return await Array.fromAsync(endpoint.datasets(signal));
-      });
+      yield* await membership.read((endpoint) => Array.fromAsync(endpoint.datasets(signal)));
     },
     dataset: async (...call) =>
       (await isMissing(url)) ? undefined : await membership.read((endpoint) => endpoint.dataset(...call)),

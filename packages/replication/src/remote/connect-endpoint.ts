@@ -219,10 +219,12 @@ class RemoteEndpoint implements DatasetSender, DatasetReceiver {
     const body = encodeMessage(call);
     if (body.length <= MESSAGE_BYTES_MAX)
       return decodeAnswer(await this.#session.request(ENDPOINT_COMMAND, body, signal));
-    const { body: answer, stream } = await this.#session.requestStream(ENDPOINT_COMMAND, new Uint8Array(), {
-      source: onePiece(body),
-      ...(signal === undefined ? {} : { signal }),
-    });
+    const options = { source: onePiece(body), ...(signal && { signal }) };
+    const { body: answer, stream } = await this.#session.requestStream(
+      ENDPOINT_COMMAND,
+      new Uint8Array(),
+      options,
+    );
     await stream.return?.();
     return decodeAnswer(answer);
   }
@@ -273,23 +275,12 @@ class RemoteEndpoint implements DatasetSender, DatasetReceiver {
   async #reasonOf(exchange: number, error: unknown, signal?: AbortSignal): Promise<unknown> {
     if (!(error instanceof HoldfastError) || error.code !== "ERR_HOLDFAST_STREAM_FAILED") return undefined;
     try {
-      const reason = await this.#ask({ call: "reason", exchange }, signal);
-      return typeof reason === "object" && reason !== null
-        ? caught(() => decodeAnswer(encodeMessage(reason)))
-        : undefined;
-    } catch {
-      // The stream's own error is told then.
-      return undefined;
+      const reason = await this.#ask({ call: "reason", exchange }, signal).catch(() => undefined);
+      if (typeof reason === "object" && reason !== null) decodeAnswer(encodeMessage(reason));
+    } catch (told) {
+      if (told instanceof RemoteError) return told;
     }
-  }
-}
-
-function caught(action: () => unknown): RemoteError | undefined {
-  try {
-    action();
     return undefined;
-  } catch (error) {
-    return error instanceof RemoteError ? error : undefined;
   }
 }
 

@@ -9,9 +9,9 @@
 import type { BigIntStats } from "node:fs";
 import { stat } from "node:fs/promises";
 import { devicePath, type OpenedBlockDevice, openBlockDevice } from "@holdfast/block-device/internal";
-import { Mutex, type ProcessIdentity, type Processes } from "@holdfast/environment";
+import { Mutex, type Processes, type ProcessIdentity, unlessError } from "@holdfast/environment/internal";
 import { DeviceComparison, type SuperBlock } from "@holdfast/volume/internal";
-import { nodeClock, nodeRandom, openFilesOf, unlessCode } from "@holdfast/platform-node/internal";
+import { nodeClock, nodeRandom, openFilesOf } from "@holdfast/platform-node/internal";
 import { holdsFile } from "./held-files.ts";
 
 /** Serialises inspections. Each takes many system calls and descriptors, in the thread pool that all device requests share. */
@@ -80,7 +80,7 @@ async function isClosedIn(
   try {
     for (const path of paths) {
       // The descriptor may have been closed meanwhile.
-      const facts = await unlessCode(stat(path, { bigint: true }), "ENOENT");
+      const facts = await unlessError(stat(path, { bigint: true }), "ENOENT");
       if (facts === undefined || !canHold(facts, device)) continue;
       const other = await openBlockDevice(path, { readOnly: true });
       opened.push(other);

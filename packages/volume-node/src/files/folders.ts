@@ -2,9 +2,8 @@
 import type { Stats } from "node:fs";
 import { mkdir, open, readdir, stat } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
-import { hasCode, utf8 } from "@holdfast/environment/internal";
+import { hasCode, unlessError, utf8 } from "@holdfast/environment/internal";
 import { currentHost, rename, rm, syncFile } from "@holdfast/host/internal";
-import { unlessCode } from "@holdfast/platform-node/internal";
 import { VOLUME_NAME } from "@holdfast/volume/internal";
 import { newDraftPath } from "./drafts.ts";
 import { handOver } from "./ownership.ts";
@@ -17,7 +16,7 @@ const ATTEMPTS_MAX = 100;
 
 /** Like `stat`, but undefined if the path does not exist. */
 export function statOf(path: string): Promise<Stats | undefined> {
-  return unlessCode(stat(path), "ENOENT");
+  return unlessError(stat(path), "ENOENT");
 }
 
 /** Makes a folder and those above it, durably. */

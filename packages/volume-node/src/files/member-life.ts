@@ -4,9 +4,9 @@
  */
 import { access, constants, lstat, stat } from "node:fs/promises";
 import { devicePath, type OpenedBlockDevice } from "@holdfast/block-device/internal";
-import { SILENT_LOGGER } from "@holdfast/environment";
+import { SILENT_LOGGER, unlessError } from "@holdfast/environment/internal";
 import { isSameFile } from "@holdfast/host/internal";
-import { createNodeTransport, openFilesOf, unlessCode } from "@holdfast/platform-node/internal";
+import { createNodeTransport, openFilesOf } from "@holdfast/platform-node/internal";
 import type { MemberLife, MemberProcess } from "@holdfast/volume/internal";
 import { type HostEvidence, hostEvidence, type HostOptions } from "../fencing/host-evidence.ts";
 
@@ -27,7 +27,7 @@ export function lifeOn(
     return (await writesTo(path, (await openFilesOf(process)) ?? [])) ? "alive" : "unknown";
   };
   // The permission model of Node.js may allow a reader nothing but the volume's folder.
-  return async (member) => (await unlessCode(ask(member), "ERR_ACCESS_DENIED")) ?? "unknown";
+  return async (member) => (await unlessError(ask(member), "ERR_ACCESS_DENIED")) ?? "unknown";
 }
 
 async function acceptsConnection(

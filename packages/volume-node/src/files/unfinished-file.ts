@@ -5,9 +5,8 @@
  * again.
  */
 import type { FileHandle } from "node:fs/promises";
-import { BLOCK_BYTES } from "@holdfast/environment/internal";
+import { BLOCK_BYTES, unlessError } from "@holdfast/environment/internal";
 import { open, syncFileData } from "@holdfast/host/internal";
-import { unlessCode } from "@holdfast/platform-node/internal";
 import { superOf } from "./super-of.ts";
 
 const MARK = "This file is not a Holdfast volume yet. It is being made by process ";
@@ -31,7 +30,7 @@ export async function makerOf(path: string): Promise<number | undefined> {
   if (file === undefined) return undefined;
   return await withFile(file, async () => {
     // A bad sector nearby must not keep a volume from opening.
-    const read = await unlessCode(file.read(Buffer.alloc(MARK.length + 16), 0, MARK.length + 16, 0), "EIO");
+    const read = await unlessError(file.read(Buffer.alloc(MARK.length + 16), 0, MARK.length + 16, 0), "EIO");
     const text = read?.buffer.toString("latin1") ?? "";
     return text.startsWith(MARK) ? Number.parseInt(text.slice(MARK.length), 10) : undefined;
   });
@@ -40,7 +39,7 @@ export async function makerOf(path: string): Promise<number | undefined> {
 /** True for a file whose maker has not written its super blocks. */
 export async function isUnfinishedFile(path: string): Promise<boolean> {
   if ((await makerOf(path)) === undefined) return false;
-  return (await unlessCode(superOf(path), "ERR_HOLDFAST_NOT_A_VOLUME")) === undefined;
+  return (await unlessError(superOf(path), "ERR_HOLDFAST_NOT_A_VOLUME")) === undefined;
 }
 
 async function writeFirstBlock(path: string, block: Uint8Array): Promise<void> {

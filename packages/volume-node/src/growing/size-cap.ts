@@ -1,8 +1,7 @@
 /* The `maxSizeBytes` that a program has last given, recorded beside the volume for the commands. Programs obey only their own option. */
 import { readTextFile } from "@holdfast/block-device/internal";
-import { messageOf, visible } from "@holdfast/environment/internal";
+import { messageOf, unlessError, visible } from "@holdfast/environment/internal";
 import { rm } from "@holdfast/host/internal";
-import { unlessCode } from "@holdfast/platform-node/internal";
 import { writeWholeText } from "../files/folders.ts";
 
 /** The path of the file that stores the size limit. @param volumePath - Without symbolic links. */
@@ -38,5 +37,5 @@ async function replace(path: string, text: string): Promise<void> {
 }
 
 function readTextIfPresent(path: string): Promise<string | undefined> {
-  return unlessCode(readTextFile(path), "ENOENT");
+  return unlessError(readTextFile(path), "ENOENT");
 }

@@ -8,8 +8,8 @@
 import { lstat, lutimes, readlink, symlink } from "node:fs/promises";
 import { availableParallelism } from "node:os";
 import { dirname, join } from "node:path";
-import { type Cancel, checkLive, hasCode, sleep } from "@holdfast/environment/internal";
-import { backgroundClock, nodeClock, nodeRandom, unlessCode } from "@holdfast/platform-node/internal";
+import { type Cancel, checkLive, hasCode, sleep, unlessError } from "@holdfast/environment/internal";
+import { backgroundClock, nodeClock, nodeRandom } from "@holdfast/platform-node/internal";
 import type { OpenVolumeOptions } from "./options.ts";
 import { isThere, rm } from "@holdfast/host/internal";
 
@@ -107,7 +107,7 @@ function keepTouching(permit: string): Cancel {
 
 async function isTouched(permit: string): Promise<boolean> {
   const nowMs = nodeClock.wallMs();
-  const facts = await unlessCode(lstat(permit), "ENOENT");
+  const facts = await unlessError(lstat(permit), "ENOENT");
   return facts !== undefined && Math.abs(nowMs - facts.mtimeMs) < SILENCE_MS;
 }
 
@@ -116,7 +116,7 @@ async function remove(permit: string, mark: string): Promise<void> {
 }
 
 function markAt(permit: string): Promise<string | undefined> {
-  return unlessCode(readlink(permit), "ENOENT");
+  return unlessError(readlink(permit), "ENOENT");
 }
 
 /** True if the holder's process exists. A holder in another container may look dead, which only allows one more concurrent opening. */

@@ -1,6 +1,7 @@
 /*
  * What members ask of the datasets tree (docs/internals/protocols/datasets.md).
  */
+import { NUMBERED } from "@holdfast/object-store/internal";
 import {
   DATASET_NAME_LENGTH_MAX,
   DATASET_PART_LENGTH_MAX,
@@ -55,8 +56,7 @@ export const DATASETS_PER_PAGE = 1024;
 export const CARRIED_PER_MESSAGE = 16;
 
 const name = string(DATASET_NAME_LENGTH_MAX);
-const OPERATION = { operation: uint64, seen: uint64 };
-const ON_DATASET = { ...OPERATION, id: uint64, name };
+const ON_DATASET = { ...NUMBERED, id: uint64, name };
 
 /** One of the user's properties. In a change, no value removes it. */
 export interface UserProperty {
@@ -134,7 +134,7 @@ export interface CreateDatasetRequest extends Operation, PropertyChanges {
 }
 
 export const CreateDatasetRequest: MessageCodec<CreateDatasetRequest> = openMessage("CreateDatasetRequest", {
-  ...OPERATION,
+  ...NUMBERED,
   name,
   parents: bool,
   ...PROPERTIES,
@@ -148,7 +148,7 @@ export interface RenameDatasetRequest extends Operation {
 }
 
 export const RenameDatasetRequest: MessageCodec<RenameDatasetRequest> = openMessage("RenameDatasetRequest", {
-  ...OPERATION,
+  ...NUMBERED,
   name,
   newName: name,
   parents: bool,

@@ -4,13 +4,10 @@
 import { array, type MessageCodec, openMessage, uint, uint64 } from "@holdfast/wire-format/internal";
 
 /** Asks whether the server of this term still reigns. It answers when its recovery is over. */
-export interface ConfirmReignRequest {
-  readonly term: bigint;
-}
-
-export const ConfirmReignRequest: MessageCodec<ConfirmReignRequest> = openMessage("ConfirmReignRequest", {
-  term: uint64,
-});
+export const ConfirmReignRequest: MessageCodec<{ readonly term: bigint }> = openMessage(
+  "ConfirmReignRequest",
+  { term: uint64 },
+);
 
 /** Asks the server of this term to free the segments that hold only items of a destroyed dataset. */
 export interface DropSegmentsRequest {
@@ -37,13 +34,10 @@ export const DropSegmentsReply: MessageCodec<DropSegmentsReply> = openMessage("D
 export const DESTROYED_PER_MESSAGE = 256;
 
 /** The next datasets to sweep, in this order. */
-export interface DestroyedReply {
-  readonly datasets: readonly bigint[];
-}
-
-export const DestroyedReply: MessageCodec<DestroyedReply> = openMessage("DestroyedReply", {
-  datasets: array(uint64, DESTROYED_PER_MESSAGE),
-});
+export const DestroyedReply: MessageCodec<{ readonly datasets: readonly bigint[] }> = openMessage(
+  "DestroyedReply",
+  { datasets: array(uint64, DESTROYED_PER_MESSAGE) },
+);
 
 /** Where a destroyed dataset still has items. */
 export interface RemainsReply {

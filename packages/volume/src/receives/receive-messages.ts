@@ -1,6 +1,7 @@
 /*
  * The messages of receives, rollbacks and clones (docs/internals/protocols/snapshots.md).
  */
+import { NUMBERED } from "@holdfast/object-store/internal";
 import { DATASET_NAME_LENGTH_MAX } from "@holdfast/item-store/internal";
 import { SEGMENT_REF_BYTES_MAX } from "@holdfast/segment";
 import {
@@ -53,8 +54,6 @@ export const STAGED_PER_MESSAGE = 16;
 
 /** Unfinished streams in one answer. */
 export const PARTIALS_PER_MESSAGE = 128;
-
-const OPERATION = { operation: uint64, seen: uint64 };
 const SESSION = { dataset: uint64, session: uint53 };
 const guid = string(32);
 
@@ -78,7 +77,7 @@ export interface BeginStreamRequest extends Operation {
 }
 
 export const BeginStreamRequest: MessageCodec<BeginStreamRequest> = openMessage("BeginStreamRequest", {
-  ...OPERATION,
+  ...NUMBERED,
   name: string(DATASET_NAME_LENGTH_MAX),
   fromGuid: optional(guid),
   snapshot: string(BASE_NAME_LENGTH_MAX),
@@ -99,7 +98,7 @@ export interface BeginRestoreRequest extends Operation {
 }
 
 export const BeginRestoreRequest: MessageCodec<BeginRestoreRequest> = openMessage("BeginRestoreRequest", {
-  ...OPERATION,
+  ...NUMBERED,
   source: uint64,
   snapshot: string(BASE_NAME_LENGTH_MAX),
   guid,
@@ -130,7 +129,7 @@ export interface StageRequest extends Operation, ReceiveSession {
 }
 
 export const StageRequest: MessageCodec<StageRequest> = openMessage("StageRequest", {
-  ...OPERATION,
+  ...NUMBERED,
   ...SESSION,
   segments: array(binary(SEGMENT_REF_BYTES_MAX), STAGED_PER_MESSAGE),
 });
@@ -144,7 +143,7 @@ export interface AcceptRequest extends Operation, ReceiveSession {
 }
 
 export const AcceptRequest: MessageCodec<AcceptRequest> = openMessage("AcceptRequest", {
-  ...OPERATION,
+  ...NUMBERED,
   ...SESSION,
   nextId: uint64,
   tokenEpoch: optional(uint64),
@@ -157,34 +156,23 @@ export interface DiscardRequest extends Operation {
 }
 
 export const DiscardRequest: MessageCodec<DiscardRequest> = openMessage("DiscardRequest", {
-  ...OPERATION,
+  ...NUMBERED,
   session: optional(ReceiveSession),
   name: string(DATASET_NAME_LENGTH_MAX),
 });
 
 /** Asks for the unfinished streams of the datasets from this number on. */
-export interface PartialsRequest {
-  readonly from: bigint;
-}
-
-export const PartialsRequest: MessageCodec<PartialsRequest> = openMessage("PartialsRequest", {
+export const PartialsRequest: MessageCodec<{ readonly from: bigint }> = openMessage("PartialsRequest", {
   from: uint64,
 });
 
 /** Unfinished streams, by dataset. More may follow a full answer. */
-export interface PartialsReply {
-  readonly partials: readonly ReceiveState[];
-}
-
-export const PartialsReply: MessageCodec<PartialsReply> = openMessage("PartialsReply", {
-  partials: array(ReceiveState, PARTIALS_PER_MESSAGE),
-});
+export const PartialsReply: MessageCodec<{ readonly partials: readonly ReceiveState[] }> = openMessage(
+  "PartialsReply",
+  { partials: array(ReceiveState, PARTIALS_PER_MESSAGE) },
+);
 
 /** The recorded epoch of tokens, which a sender passes on. */
-export interface TokenEpochReply {
-  readonly tokenEpoch: bigint;
-}
-
-export const TokenEpochReply: MessageCodec<TokenEpochReply> = openMessage("TokenEpochReply", {
+export const TokenEpochReply: MessageCodec<{ readonly tokenEpoch: bigint }> = openMessage("TokenEpochReply", {
   tokenEpoch: uint64,
 });

@@ -1,6 +1,5 @@
 /* Carries the recorded encoding from an export to the dataset that an import fills, so that its text `1.10` is not read as a number there. */
-import { pathOperand, suggestedCommand, withoutSecrets } from "@holdfast/environment/internal";
-import { unlessCode } from "@holdfast/platform-node/internal";
+import { pathOperand, suggestedCommand, unlessError, withoutSecrets } from "@holdfast/environment/internal";
 import { ENCODINGS } from "@holdfast/records";
 import { setProperties } from "@holdfast/remote";
 import { UsageError } from "@holdfast/text";
@@ -39,7 +38,7 @@ export async function adoptEncoding(
       ? Promise.resolve(undefined)
       : access.call(setProperties, { name: dataset, changes, keepsPresent: true });
     // Programs read JSON by default, so such values may be imported without the right to record that.
-    const info = await (wanted === "json" ? unlessCode(recording, "ERR_HOLDFAST_CLIENT_DENIED") : recording);
+    const info = await (wanted === "json" ? unlessError(recording, "ERR_HOLDFAST_CLIENT_DENIED") : recording);
     // A program may have recorded its own encoding meanwhile.
     user = info?.user ?? { ...user, ...added };
   }

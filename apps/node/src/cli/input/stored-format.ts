@@ -1,6 +1,6 @@
 /* Keeps commands from storing a value or an index that a running process of an earlier release cannot read. */
+import { unlessError } from "@holdfast/environment/internal";
 import { olderProcessesIn } from "@holdfast/member/internal";
-import { unlessCode } from "@holdfast/platform-node/internal";
 import { readFormat } from "@holdfast/remote";
 import { checkFormat, copyOf, type FormatState, lostByJson, problemOfItem } from "@holdfast/values";
 import type { CommandAccess } from "@holdfast/volume-node";
@@ -62,7 +62,7 @@ export async function jobCheckOf(
 
 async function formatOf(access: CommandAccess): Promise<FormatState> {
   // A member of release 0.7 denies the call, because it does not know it.
-  const report = await unlessCode(access.call(readFormat, {}), "ERR_HOLDFAST_CLIENT_DENIED");
+  const report = await unlessError(access.call(readFormat, {}), "ERR_HOLDFAST_CLIENT_DENIED");
   return { olderProcesses: olderProcessesIn(report ?? {}) };
 }
 

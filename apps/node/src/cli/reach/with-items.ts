@@ -1,4 +1,5 @@
 /* Reaches the items of a dataset, or the records of a collection. The code of collections is loaded only for one. */
+import { unlessError } from "@holdfast/environment/internal";
 import {
   checkDatasetName,
   COLLECTION_PROPERTIES,
@@ -6,7 +7,6 @@ import {
   isCollection,
   isDatasetName,
 } from "@holdfast/item-store/internal";
-import { unlessCode } from "@holdfast/platform-node/internal";
 import { createDataset, describeDatasets } from "@holdfast/remote";
 import { UsageError } from "@holdfast/text";
 import { type CommandAccess, writtenDataset } from "@holdfast/volume-node";
@@ -78,7 +78,7 @@ export async function findCollection(
 ): Promise<DatasetInfo | undefined> {
   if (place.isCollection === true) return await collectionNamed(access, place.dataset);
   if (!isDatasetName(nameIn(place.dataset))) return undefined;
-  const info = await unlessCode(
+  const info = await unlessError(
     describe(access, place.dataset),
     "ERR_HOLDFAST_DATASET_UNKNOWN",
     "ERR_HOLDFAST_CLIENT_DENIED",
@@ -98,12 +98,12 @@ async function isMissing(access: CommandAccess, place: ItemsPlace): Promise<bool
   if (place.isCollection !== true) return false;
   const { name } = writtenDataset(place.dataset);
   checkDatasetName("name", name);
-  return (await unlessCode(describe(access, name), "ERR_HOLDFAST_DATASET_UNKNOWN")) === undefined;
+  return (await unlessError(describe(access, name), "ERR_HOLDFAST_DATASET_UNKNOWN")) === undefined;
 }
 
 async function create(access: CommandAccess, name: string): Promise<void> {
   const changes = { isReadOnly: undefined, isPlaceholder: undefined, user: COLLECTION_PROPERTIES };
-  await unlessCode(
+  await unlessError(
     access.call(createDataset, { name, parents: name.includes("/"), changes }),
     "ERR_HOLDFAST_DATASET_EXISTS",
   );

@@ -47,35 +47,11 @@ interface EndpointOptions {
   readonly confine?: boolean;
 }
 
+/** Each further option is the field of a job that has its name. */
 interface ReplicateOptions extends OutputOptions, EndpointOptions {
   readonly job?: string;
-  readonly children: boolean;
   readonly only: readonly string[];
   readonly except: readonly string[];
-  readonly initial?: string;
-  readonly newestOnly?: boolean;
-  readonly snapshots?: string;
-  readonly snapshot?: string | true;
-  readonly beforeSnapshot?: string;
-  readonly afterSnapshot?: string;
-  readonly hookTimeout?: string;
-  readonly keep: readonly string[];
-  readonly keepSource: readonly string[];
-  readonly keepTarget: readonly string[];
-  readonly rate?: string;
-  readonly concurrency?: string;
-  readonly attempts?: string;
-  readonly stall?: string;
-  readonly every?: string;
-  readonly keyFile?: string;
-  readonly ssh?: string;
-  readonly remoteCommand?: string;
-  readonly runWith?: string;
-  readonly listen?: string;
-  readonly skipTakenObjects?: boolean;
-  readonly skipMissingObjects?: boolean;
-  readonly mixed?: boolean;
-  readonly skipStore: readonly string[];
 }
 
 /** Runs what a call describes, and resolves with the exit code. */
@@ -312,7 +288,7 @@ function endpointValuesOf({
   compressed,
   confine,
 }: EndpointOptions): ReplicationJobValues {
-  return { encrypted, properties: someOf(property), compressed, confine };
+  return { encrypted, properties: property.length === 0 ? undefined : property, compressed, confine };
 }
 
 function withOutput(command: Command): Command {
@@ -327,41 +303,22 @@ function settingsOf({ dryRun = false, json = false, quiet = false }: OutputOptio
 }
 
 function valuesOf(source: string, target: string, options: ReplicateOptions): ReplicationJobValues {
-  const { children, newestOnly, initial, snapshots, snapshot, rate, concurrency, attempts, stall, every } =
-    options;
-  const { keyFile, ssh, remoteCommand } = options;
-  const values = {
-    source,
-    target,
-    children,
-    filter: filterOf(options),
-    ...endpointValuesOf(options),
-    initial,
-    "newest-only": newestOnly,
-    snapshots,
-    snapshot,
-    "before-snapshot": options.beforeSnapshot,
-    "after-snapshot": options.afterSnapshot,
-    "hook-timeout": options.hookTimeout,
-    keep: someOf(options.keep),
-    "keep-source": someOf(options.keepSource),
-    "keep-target": someOf(options.keepTarget),
-    rate,
-    concurrency,
-    attempts,
-    stall,
-    every,
-    "key-file": keyFile,
-    ssh,
-    "remote-command": remoteCommand,
-    "run-with": options.runWith,
-    listen: options.listen,
-    "skip-taken-objects": options.skipTakenObjects,
-    "skip-missing-objects": options.skipMissingObjects,
-    mixed: options.mixed,
-    "skip-store": someOf(options.skipStore),
-  };
-  return Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined));
+  const {
+    job: _job,
+    only: _only,
+    except: _except,
+    json: _json,
+    quiet: _quiet,
+    dryRun: _dryRun,
+    property,
+    ...fields
+  } = options;
+  const values = { ...fields, source, target, filter: filterOf(options), properties: property };
+  // A repeatable option that was not given is an empty list.
+  const given = Object.entries(values).filter(([, value]) => [value ?? []].flat().length > 0);
+  return Object.fromEntries(
+    given.map(([name, value]) => [name.replaceAll(/[A-Z]/g, "-$&").toLowerCase(), value]),
+  );
 }
 
 function filterOf({ only, except }: ReplicateOptions): Readonly<Record<string, boolean>> | undefined {
@@ -374,8 +331,4 @@ function filterOf({ only, except }: ReplicateOptions): Readonly<Record<string, b
     ...meant.map((pattern) => [pattern, true] as const),
     ...except.map((pattern) => [pattern, false] as const),
   ]);
-}
-
-function someOf(rules: readonly string[]): readonly string[] | undefined {
-  return rules.length === 0 ? undefined : rules;
 }

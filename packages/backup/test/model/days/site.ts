@@ -3,8 +3,7 @@
  * which the product's own functions make in a bucket in memory. The model beside it covers the order of single requests.
  */
 import { Readable } from "node:stream";
-import { type Logger, messageOf, SILENT_LOGGER } from "@holdfast/environment/internal";
-import { unlessCode } from "@holdfast/platform-node/internal";
+import { type Logger, messageOf, SILENT_LOGGER, unlessError } from "@holdfast/environment/internal";
 import type { Bucket } from "../../../src/buckets/bucket.ts";
 import { CLAIMS, endKey, newClaim, parseClaim } from "../../../src/format/claim-names.ts";
 import { type Moment, newHistory, newMoment, parseMoment, pieceKey } from "../../../src/format/names.ts";
@@ -179,7 +178,7 @@ export class Site {
       : { ...database.state, history: undefined, link: undefined };
     const checks =
       command === "restore" && this.#has("the take-over of a restore fails if a later claim has data");
-    const state = await unlessCode(takeOver(access, former, checks), "ERR_HOLDFAST_BACKUP_CONFLICT");
+    const state = await unlessError(takeOver(access, former, checks), "ERR_HOLDFAST_BACKUP_CONFLICT");
     if (state === undefined) return false;
     // A restore of the newest moment gives up nothing.
     if (command === "backup" || database.isCopy === true) this.confirmed &= database.writes;

@@ -15,9 +15,9 @@ import { lstat, mkdir, readdir, realpath, rmdir, stat, writeFile } from "node:fs
 import { tmpdir } from "node:os";
 import { basename, dirname, join } from "node:path";
 import { devicePath } from "@holdfast/block-device/internal";
-import { hasCode, hexId, HoldfastError, messageOf } from "@holdfast/environment/internal";
+import { hasCode, hexId, HoldfastError, messageOf, unlessError } from "@holdfast/environment/internal";
 import { wallClockMs } from "@holdfast/environment/real-time";
-import { isListening, nodeRandom, parseAddress, unlessCode } from "@holdfast/platform-node/internal";
+import { isListening, nodeRandom, parseAddress } from "@holdfast/platform-node/internal";
 import { currentHost, unlink } from "@holdfast/host/internal";
 import {
   directoryBeside,
@@ -114,11 +114,11 @@ export async function isAbandoned(address: string): Promise<boolean> {
 /** Removes the socket of a member that is gone, and its directory if it stands beside a volume and is empty. */
 export async function removeSocket(address: string): Promise<void> {
   const path = pathOf(address);
-  await unlessCode(unlink(path), "ENOENT");
+  await unlessError(unlink(path), "ENOENT");
   const directory = dirname(path);
   if (basename(directory) !== hiddenName()) return;
   // Another member may have a socket there, or may have removed the directory already.
-  await unlessCode(rmdir(directory), "ENOTEMPTY", "EEXIST", "ENOENT");
+  await unlessError(rmdir(directory), "ENOTEMPTY", "EEXIST", "ENOENT");
 }
 
 /**
@@ -166,7 +166,7 @@ async function removeLeftOvers(directory: string): Promise<void> {
     const path = join(directory, name);
     const address = addressOf(path);
     if (name.endsWith(".sock") && (await isOld(path)) && (await isAbandoned(address)))
-      await unlessCode(unlink(path), "ENOENT");
+      await unlessError(unlink(path), "ENOENT");
   }
 }
 

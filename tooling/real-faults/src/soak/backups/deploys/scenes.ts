@@ -1,7 +1,7 @@
 /* What happens to a service. Each scene begins and ends with one running machine, which owns the address. */
 import { deepStrictEqual } from "node:assert/strict";
 import { readFile, writeFile } from "node:fs/promises";
-import { unlessCode } from "@holdfast/platform-node/internal";
+import { unlessError } from "@holdfast/environment/internal";
 import { until } from "../../../until.ts";
 import type { Fault } from "../continuous/faulty-bucket.ts";
 import { type Machine, UNAVAILABLE } from "./machine.ts";
@@ -235,7 +235,7 @@ async function fullBucket(site: Site, owner: Machine): Promise<Outcome> {
   store.quotaBytes = store.usedBytes;
   await grow();
   await owner.write();
-  const flushes = (): Promise<boolean | undefined> => unlessCode(owner.flush(), UNAVAILABLE);
+  const flushes = (): Promise<boolean | undefined> => unlessError(owner.flush(), UNAVAILABLE);
   if ((await flushes()) === undefined && (await owner.isHealthy()))
     throw new Error(`${owner.name} is healthy, although its bucket is full`);
   if (backup.keepMs === MINUTE_MS) {

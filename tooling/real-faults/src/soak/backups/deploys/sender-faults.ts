@@ -1,5 +1,5 @@
 /* Several processes share a disk. One flushes, and the sender is killed, closed or paused at some point of that round. */
-import { unlessCode } from "@holdfast/platform-node/internal";
+import { unlessError } from "@holdfast/environment/internal";
 import { until } from "../../../until.ts";
 import type { Actor } from "../continuous/actor.ts";
 import { type Machine, UNAVAILABLE } from "./machine.ts";
@@ -41,7 +41,7 @@ export async function interruptSender(
   await until("the fault meets the sender", async () => {
     await machine.write();
     isFlushing = true;
-    await unlessCode(machine.flush(), UNAVAILABLE);
+    await unlessError(machine.flush(), UNAVAILABLE);
     isFlushing = false;
     return struck !== undefined;
   });
