@@ -7,7 +7,6 @@ import { openVolume } from "holdfast";
 import { Cast } from "../src/filling/cast.ts";
 import { FetchJudge } from "../src/filling/fetch-judge.ts";
 import { isForData, killFetchers } from "../src/filling/kill-fetchers.ts";
-import { KillTimes } from "../src/filling/kill-times.ts";
 import { OBJECT, STORE } from "../src/filling/orders.ts";
 import { until } from "../src/until.ts";
 
@@ -31,8 +30,8 @@ test("readers get every byte while fetchers and servers are killed", async () =>
   });
 
   expect(verdict.faults).toEqual([]);
-  expect(verdict.fetcherKills.count).toBeGreaterThan(0);
-  expect(verdict.serverKills.count).toBeGreaterThan(0);
+  expect(verdict.fetcherKills).toBeGreaterThan(0);
+  expect(verdict.serverKills).toBeGreaterThan(0);
 });
 
 test("another process takes over from a stopped fetcher, whose late bytes change nothing", async () => {
@@ -72,20 +71,6 @@ test("another process takes over from a stopped fetcher, whose late bytes change
   expect((await store.usage()).usedBytes).toBeLessThan(8.5 * MIB);
 });
 
-test("every gap between kills is reported, also those in which spares started", () => {
-  const times = new KillTimes();
-  times.paused();
-  for (const ms of [1000, 1100, 1120, 1820]) times.killed(ms);
-  times.paused();
-  times.killed(5820);
-
-  expect(times.summary()).toMatchObject({
-    count: 5,
-    gaps: { count: 3, leastMs: 20, medianMs: 100, mostMs: 700 },
-    pauses: { count: 1, mostMs: 4000 },
-  });
-});
-
 test.each([
   [[1, 1, 2], undefined],
   [[2, 2], "twice by one process"],
@@ -101,7 +86,7 @@ test.each([
   judge.wasRead(span);
   judge.turnBegan(3);
 
-  const { faults } = judge.verdict(pids.map((pid) => ({ start: 0, end: MIB, pid })));
+  const faults = judge.faultsIn(pids.map((pid) => ({ start: 0, end: MIB, pid })));
 
   expect(faults).toEqual(fault === undefined ? [] : [`bytes of 0 to ${MIB} were fetched ${fault}`]);
 });

@@ -6,16 +6,12 @@ import { Written } from "../src/soak/driver/written.ts";
 
 test.each([
   ["the acknowledged values", { kept: "2" }, []],
-  ["writes that were cut off", { kept: "3", unsure: "1" }, []],
-  ["a lost item", {}, ['kept is absent, not "2" or "3"']],
-  ["an overwritten value", { kept: "1" }, ['kept is "1", not "2" or "3"']],
-  ["a deleted item", { kept: "2", deleted: "1" }, ['deleted is "1", not absent']],
+  ["a lost item", {}, ["kept is absent, not 2"]],
+  ["an overwritten value", { kept: "1" }, ["kept is 1, not 2"]],
 ])("a reading with %s is judged", (_, items, findings) => {
   const written = new Written();
-  for (const key of ["kept", "deleted", "unsure"]) written.doubt(key, "1");
+  written.acknowledge("kept", "1");
   written.acknowledge("kept", "2");
-  written.doubt("kept", "3");
-  written.acknowledge("deleted", undefined);
   const found = new Map<string, string>(Object.entries(items));
 
   expect(written.lostIn(found)).toEqual(findings);

@@ -55,7 +55,7 @@ export class Cast {
     const spareMib = Math.min(SPARE_MIB.most, SPARE_MIB.least + SPARE_MIB.forEachMib * sizeMib);
     await makeVolume(url, { sizeBytes: BigInt(Math.ceil(1.5 * sizeMib + spareMib) * MIB) });
     const volume = await openVolume(url);
-    // The volume does not hold the origin's address, so a mount cannot fetch.
+    // The volume does not hold the origin's address, so readers cannot fetch.
     await volume.objects(STORE, { fetch: false }).finally(() => volume.close());
     const program = await bundleActor(directory);
     const origin = await startTestOrigin({

@@ -38,8 +38,8 @@ export class FetchJudge {
       this.#readInTurn[unit] = Math.min(this.#readInTurn[unit] ?? Infinity, this.#turns.length - 1);
   }
 
-  /** The most fetches of one range, and the first breach of a rule by each fetch. */
-  verdict(fetches: readonly Fetch[]): { readonly mostFetches: number; readonly faults: readonly string[] } {
+  /** The first breach of a rule by each fetch. */
+  faultsIn(fetches: readonly Fetch[]): readonly string[] {
     const turnOf = new Map<number | undefined, number>(this.#turns.map(({ pid }, index) => [pid, index]));
     const kills = this.#turns.reduce((sum, { serverKills }) => sum + serverKills + 1, -1);
     const fetchers = Array.from(this.#readInTurn, (): (number | undefined)[] => []);
@@ -53,7 +53,7 @@ export class FetchJudge {
       const repeats = earlier.filter((other) => other === pid).length;
       return repeats > (this.#turns[turn]?.serverKills ?? 0) ? "twice by one process" : undefined;
     };
-    const faults = fetches.flatMap(({ start, end, pid }) => {
+    return fetches.flatMap(({ start, end, pid }) => {
       let breach: string | undefined;
       for (const unit of unitsOf({ start, end })) {
         breach ??= breachAt(unit, pid);
@@ -61,7 +61,6 @@ export class FetchJudge {
       }
       return breach === undefined ? [] : [`bytes of ${start} to ${end} were fetched ${breach}`];
     });
-    return { mostFetches: fetchers.reduce((most, { length }) => Math.max(most, length), 0), faults };
   }
 }
 

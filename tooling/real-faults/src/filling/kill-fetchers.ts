@@ -9,9 +9,7 @@ import type { SeenRequest } from "@holdfast/test-origin";
 import { PATIENCE_MS, until } from "../until.ts";
 import { type Actor, Cast } from "./cast.ts";
 import { type Fetch, FetchJudge } from "./fetch-judge.ts";
-import { type Kills, KillTimes } from "./kill-times.ts";
 import { FETCHER_HEADER, OBJECT, type Span } from "./orders.ts";
-import { md5sumOnMount, randomRanges, type Workload } from "./workloads.ts";
 
 const PROGRESS_MS = 5000;
 
@@ -28,22 +26,14 @@ export interface FetcherKillsOptions {
   readonly lifeMsMax: number;
   /** The pause between two kills of the server. */
   readonly serverLifeMs: number;
-  /** If given, md5sum reads through a mount instead of `readers` processes through the library. Its serving process lives this long. */
-  readonly mountLifeMs?: number | undefined;
   /** Slows each answer of the origin down, so that a small object outlasts several fetchers. */
-  readonly bytesPerSecond?: number;
-  readonly onProgress?: (progress: { readonly readBytes: number; readonly fetcherKills: number }) => void;
+  readonly bytesPerSecond: number;
 }
 
 /** What happened in a run in which every byte was right and no read failed. */
 export interface FetcherKillsVerdict {
-  readonly durationMs: number;
-  readonly fetcherKills: Kills;
-  readonly serverKills: Kills;
-  readonly mountKills: Kills;
-  readonly fetchedBytes: number;
-  /** Of any one range. */
-  readonly mostFetches: number;
+  readonly fetcherKills: number;
+  readonly serverKills: number;
   /** Fetches that no kill explains. */
   readonly faults: readonly string[];
 }
@@ -63,10 +53,11 @@ class Run {
   readonly #options: FetcherKillsOptions;
   readonly #judge: FetchJudge;
   readonly #over: AbortController = new AbortController();
-  readonly #fetcherKills: KillTimes = new KillTimes();
-  readonly #serverKills: KillTimes = new KillTimes();
-  readonly #mountKills: KillTimes = new KillTimes();
   readonly #fetches: EventEmitter = new EventEmitter();
+  #fetcherKills = 0;
+  #serverKills = 0;
+  #lastKillMs = -Infinity;
+  #readBytes = 0;
 
   constructor(cast: Cast, options: FetcherKillsOptions) {
     this.#cast = cast;
@@ -76,52 +67,51 @@ class Run {
       if (!isForData(request)) return undefined;
       this.#fetches.emit("any");
       this.#fetches.emit(String(fetchOf(request).pid));
-      return { bytesPerSecond: options.bytesPerSecond ?? Infinity };
+      return { bytesPerSecond: options.bytesPerSecond };
     };
   }
 
   async run(): Promise<FetcherKillsVerdict> {
     const cast = this.#cast;
     const servers = [await cast.start("server"), await cast.start("server")];
-    const { mountLifeMs, readers } = this.#options;
-    const onRead = (read: Span): void => this.#judge.wasRead(read);
-    const workload = await (mountLifeMs === undefined
-      ? randomRanges(cast, readers, onRead)
-      : md5sumOnMount(cast, onRead));
-    const { nextServingPid } = workload;
-    const beganMs = performance.now();
+    const onRead = (read: Span): void => {
+      this.#readBytes += read.end - read.start;
+      this.#judge.wasRead(read);
+    };
+    const readers = await Promise.all(
+      Array.from({ length: this.#options.readers }, () => cast.start("reader", onRead)),
+    );
     try {
       await Promise.race([
-        workload.read(),
+        Promise.all(readers.map((reader) => reader.ask("read"))),
         cast.failure,
-        this.#killFetchers(workload),
+        this.#killFetchers(),
         this.#killServers(servers),
-        ...(nextServingPid === undefined ? [] : [this.#killMounts(nextServingPid)]),
-        this.#watch(workload),
+        this.#watch(),
       ]);
-      return this.#verdict(performance.now() - beganMs);
+      const faults = this.#judge.faultsIn(cast.origin.requests.filter(isForData).map(fetchOf));
+      return { fetcherKills: this.#fetcherKills, serverKills: this.#serverKills, faults };
     } finally {
       this.#over.abort();
-      await workload.close();
     }
   }
 
-  async #killFetchers(workload: Workload): Promise<never> {
+  async #killFetchers(): Promise<never> {
     for (;;) {
       for (const fetcher of await this.#startSpares()) {
         const fetches = this.#nextFetch(fetcher.pid);
         this.#judge.turnBegan(fetcher.pid);
-        await Promise.all([fetcher.ask("fill"), workload.readBytes(), fetches]);
+        await Promise.all([fetcher.ask("fill"), fetches]);
         await this.#sleep(this.#drawLifeMs());
         fetcher.signal("SIGKILL");
-        this.#fetcherKills.killed(performance.now());
+        this.#fetcherKills += 1;
+        this.#lastKillMs = performance.now();
       }
     }
   }
 
   /** A process takes longer to start than a fetcher lives. Nothing is fetched meanwhile, so every byte arrives under kills. */
   async #startSpares(): Promise<readonly Actor[]> {
-    this.#fetcherKills.paused();
     const spares: Actor[] = [];
     let begunCount = 0;
     const loop = async (): Promise<void> => {
@@ -135,18 +125,8 @@ class Run {
   /** The take-over counts towards the gap. After one that used it all up the gap begins anew, or a slow machine would never advance. */
   #drawLifeMs(): number {
     const { lifeMsMin, lifeMsMax } = this.#options;
-    const leftMs = Math.floor(this.#fetcherKills.lastMs + lifeMsMax - performance.now());
+    const leftMs = Math.floor(this.#lastKillMs + lifeMsMax - performance.now());
     return randomInt(lifeMsMin, (leftMs < lifeMsMin ? lifeMsMax : leftMs) + 1);
-  }
-
-  async #killMounts(nextServingPid: () => Promise<number>): Promise<never> {
-    for (;;) {
-      const pid = await nextServingPid();
-      await this.#sleep(this.#options.mountLifeMs ?? 0);
-      await this.#nextFetch();
-      process.kill(pid, "SIGKILL");
-      this.#mountKills.killed(performance.now());
-    }
   }
 
   async #killServers(servers: Actor[]): Promise<never> {
@@ -160,32 +140,18 @@ class Run {
       await this.#nextFetch();
       server.signal("SIGKILL");
       this.#judge.serverKilled();
-      this.#serverKills.killed(performance.now());
+      this.#serverKills += 1;
       servers[servers.indexOf(server)] = await this.#cast.start("server");
     }
   }
 
-  async #watch(workload: Workload): Promise<never> {
+  async #watch(): Promise<never> {
     let last = { readBytes: 0, atMs: performance.now() };
     while (performance.now() - last.atMs < 2 * PATIENCE_MS) {
       await this.#sleep(PROGRESS_MS);
-      const readBytes = await workload.readBytes();
-      if (readBytes > last.readBytes) last = { readBytes, atMs: performance.now() };
-      this.#options.onProgress?.({ readBytes, fetcherKills: this.#fetcherKills.count });
+      if (this.#readBytes > last.readBytes) last = { readBytes: this.#readBytes, atMs: performance.now() };
     }
     throw new Error(`the readers are stuck after ${last.readBytes} bytes`);
-  }
-
-  #verdict(durationMs: number): FetcherKillsVerdict {
-    const requests = this.#cast.origin.requests.filter(isForData);
-    return {
-      durationMs: Math.round(durationMs),
-      fetcherKills: this.#fetcherKills.summary(),
-      serverKills: this.#serverKills.summary(),
-      mountKills: this.#mountKills.summary(),
-      fetchedBytes: requests.reduce((sum, { sentBytes }) => sum + sentBytes, 0),
-      ...this.#judge.verdict(requests.map(fetchOf)),
-    };
   }
 
   /** The requests of a killed process may still arrive, so a turn waits for those of its own `pid`. */

@@ -10,7 +10,6 @@ import { FaultyDisk } from "../nbdkit.ts";
 /** A folder that does not exist yet, or an NBD disk that the earlier release has formatted. */
 export interface UpgradedSite {
   readonly location: string;
-  readonly isDisk: boolean;
   /** A temporary folder for other files. */
   readonly directory: string;
   /** The checkouts of both releases. */
@@ -42,7 +41,6 @@ export async function makeUpgradedSite(): Promise<UpgradedSite> {
   }
   return {
     location: disk?.url ?? path,
-    isDisk: disk !== undefined,
     directory,
     earlier,
     ours: fileURLToPath(new URL("../../../../", import.meta.url)),

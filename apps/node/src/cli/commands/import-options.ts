@@ -2,7 +2,7 @@
 import type { KeyRule, SourceOptions, TypeOptions } from "@holdfast/records";
 import { parseCount, UsageError } from "@holdfast/text";
 import { type Command, Option } from "commander";
-import { type CommonOptions, reachOf } from "../options/common-options.ts";
+import { type CommonOptions, gather, reachOf } from "../options/common-options.ts";
 import { formOf, type FormOptions, onItems, withValueForm } from "../options/item-flags.ts";
 
 interface ImportFlags
@@ -62,7 +62,7 @@ export function addImportCommand(program: Command): void {
     .option(
       "--key <field>",
       "the column, field or path that is the key, or several with commas; the whole record is the value",
-      (field, earlier: readonly string[]) => [...earlier, field],
+      gather,
       [],
     )
     .option(
@@ -101,13 +101,13 @@ export function addImportCommand(program: Command): void {
     .option(
       "--null <cell>",
       "tables: a cell that means null, as it is written, e.g. '' or NULL; may be repeated",
-      (cell, earlier: readonly string[]) => [...earlier, cell],
+      gather,
       [],
     )
     .option(
       "--types <list>",
       "NAME=TYPE,… for columns or fields: text, number, real, integer, bigint, boolean, date, unix-seconds, unix-milliseconds or json",
-      (list, earlier: readonly string[]) => [...earlier, list],
+      gather,
       [],
     )
     .addOption(

@@ -6,7 +6,7 @@ import { type KeyEncoding, parseKey, UsageError } from "@holdfast/text";
 import { type Command, Option } from "commander";
 import type { ItemsTarget } from "../commands/items.ts";
 import type { ValueForm } from "../input/readable-items.ts";
-import { common, type CommonOptions, withKeyEncoding } from "./common-options.ts";
+import { common, type CommonOptions, gather, withKeyEncoding } from "./common-options.ts";
 
 /** The options of {@link onItems} and {@link atSnapshot}. */
 export interface ItemOptions extends CommonOptions {
@@ -86,12 +86,7 @@ export function byIndex(command: Command): Command {
       "--index <name>",
       "use this index of a collection; the range is then that of the field after --equals",
     )
-    .option(
-      "--equals <value>",
-      "the value of the index's first field; repeat it for the next",
-      (word, earlier: readonly string[]) => [...earlier, word],
-      [],
-    );
+    .option("--equals <value>", "the value of the index's first field; repeat it for the next", gather, []);
 }
 
 /** True if the options name an index. @throws {@link UsageError} if only `--equals` is given. */

@@ -1,32 +1,21 @@
-/* What each key may hold: the value that was acknowledged last, or one whose write was cut off since. `undefined` is no item. */
+/* What each key must hold: the value that was acknowledged last. */
 import { hasCode } from "@holdfast/environment/internal";
 import type { Access } from "holdfast";
 
-type Value = string | undefined;
-
 /** The items that were read back. */
-export type Found = ReadonlyMap<string, Value>;
+export type Found = ReadonlyMap<string, string>;
 
 export class Written {
-  readonly #possible: Map<string, readonly Value[]> = new Map();
+  readonly #values: Map<string, string> = new Map();
 
-  get size(): number {
-    return this.#possible.size;
-  }
-
-  acknowledge(key: string, value: Value): void {
-    this.#possible.set(key, [value]);
-  }
-
-  /** Notes a write that may or may not have happened. */
-  doubt(key: string, value: Value): void {
-    this.#possible.set(key, [...(this.#possible.get(key) ?? [undefined]), value]);
+  acknowledge(key: string, value: string): void {
+    this.#values.set(key, value);
   }
 
   lostIn(found: Found): readonly string[] {
-    return [...this.#possible]
-      .filter(([key, values]) => !values.includes(found.get(key)))
-      .map(([key, values]) => `${key} is ${brief(found.get(key))}, not ${values.map(brief).join(" or ")}`);
+    return [...this.#values]
+      .filter(([key, value]) => found.get(key) !== value)
+      .map(([key, value]) => `${key} is ${found.get(key) ?? "absent"}, not ${value}`);
   }
 }
 
@@ -45,9 +34,4 @@ export async function readAll(access: Access): Promise<Found> {
       console.log(`the scan has expired after ${found.size} keys, and goes on`);
     }
   }
-}
-
-function brief(value: Value): string {
-  if (value === undefined) return "absent";
-  return value.length > 16 ? `"${value.slice(0, 16)}…" (${value.length} bytes)` : `"${value}"`;
 }
