@@ -21,6 +21,7 @@ export type { MemberCalls } from "./at-rest/member-calls.ts";
 export * from "./at-rest/read-only-member.ts";
 export * from "./at-rest/volume-at-rest.ts";
 export { checkedStore } from "./objects/checked-store.ts";
+export * as OBJECT_OPTIONS from "./objects/object-options.ts";
 export { EndedMembers } from "./leaving/ended-members.ts";
 export { Receipts } from "./receipts/receipts.ts";
 export { UploadTrail } from "./receipts/upload-trail.ts";

@@ -19,14 +19,6 @@ export interface Instruments {
 /** How the meter counts a call. The store itself counts reads, scans and locks, since those are not merged with other calls. */
 export type Counting = Extract<CallKind, "write" | "transaction"> | "other";
 
-const COUNTINGS: readonly Counting[] = ["write", "transaction", "other"];
-
-type AsyncMethodName<Handle> = {
-  [Name in keyof Handle & string]: Handle[Name] extends (...given: never[]) => Promise<unknown>
-    ? Name
-    : never;
-}[keyof Handle & string];
-
 /** Reports the calls of one handle. */
 export class CallReporter {
   readonly #instruments: Instruments;
@@ -87,26 +79,4 @@ export class CallReporter {
       traced?.succeed();
     }
   }
-}
-
-/** Wraps these methods of a handle or prototype, so that the handle's reporter sees each call. They must not call each other. */
-export function reportCalls<Handle extends object>(
-  methods: Handle,
-  reporterOf: (handle: Handle) => CallReporter | undefined,
-  names: Partial<Record<Counting, readonly AsyncMethodName<Handle>[]>>,
-): Handle {
-  for (const counting of COUNTINGS)
-    for (const name of names[counting] ?? []) {
-      // The type of `names` admits only such methods.
-      const method = methods[name] as (this: Handle, ...given: unknown[]) => Promise<unknown>;
-      const reported: typeof method = function (...given) {
-        const work = (): Promise<unknown> => method.apply(this, given);
-        // A part of a transaction is not refused, because the transaction need not await it and would commit without it.
-        const isAccepted = name === "close" || Object(given.at(-1)).transaction !== undefined;
-        return reporterOf(this)?.run(name, counting, work, isAccepted) ?? work();
-      };
-      Object.defineProperties(reported, { name: { value: name }, length: { value: method.length } });
-      Reflect.set(methods, name, reported);
-    }
-  return methods;
 }

@@ -8,6 +8,7 @@ import {
   cancellable,
   checkText,
   optionsOf,
+  settling,
   signalOf,
   type SignalOptions,
   unlessError,
@@ -16,7 +17,7 @@ import { isLedgerName } from "../limits/ledger-name.ts";
 import type { QueueOptions } from "../queue/options.ts";
 import { openQueue, type Queue } from "../queue/queue.ts";
 import { saveBackup, type SavedBackup, type SaveOptions } from "../backup/backup.ts";
-import { CallReporter, reportCalls } from "../calls/call-reporter.ts";
+import { CallReporter } from "../calls/call-reporter.ts";
 import type {
   Collection,
   CollectionDeclarations,
@@ -54,30 +55,9 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   /** The option `encoding` of `open`. */
   readonly #encoding: ValueEncoding<unknown> | undefined;
   readonly #checks: ItemsParts<T>["checks"];
+  readonly #reporter: CallReporter;
   readonly #locks: DatabaseLocks;
   readonly #events: HandleEvents;
-
-  static {
-    reportCalls<Database>(this.prototype, (db) => new CallReporter(db.#scope.shared, {}), {
-      other: [
-        "dataset",
-        "collection",
-        "collections",
-        "queue",
-        "datasets",
-        "destroyDataset",
-        "objects",
-        "backup",
-        "flush",
-        "flushBackup",
-        "status",
-        "lock",
-        "tryLock",
-        "leader",
-        "close",
-      ],
-    });
-  }
 
   /** @internal */
   constructor(parts: ItemsParts<T>, encoding: ValueEncoding<T> | undefined) {
@@ -85,6 +65,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     this.#scope = parts.scope;
     this.#encoding = encoding;
     this.#checks = parts.checks;
+    this.#reporter = new CallReporter(parts.scope.shared, {});
     this.#locks = new DatabaseLocks(this.#scope);
     this.#events = new HandleEvents(this.#scope);
   }
@@ -93,12 +74,14 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   dataset(name: string, options: ItemsOptions & { readonly encoding: "bytes" }): Promise<Items<Uint8Array>>;
   dataset(name: string, options: ItemsOptions & { readonly encoding: "text" }): Promise<Items<string>>;
   dataset<Value = unknown>(name: string, options?: ItemsOptions<Value>): Promise<Items<Value>>;
-  async dataset<Value>(name: string, options?: ItemsOptions<Value>): Promise<Items<Value>> {
-    checkText("name", name);
-    const own = optionsOf<ItemsOptions<Value>>(options, ITEMS_OPTIONS);
-    this.#checkNamed("dataset()", own, 'the option encoding, which may be "structured"');
-    const parts = await openItems(this.#scope, name, { durability: this.durability, ...own });
-    return new Items(name, parts, new CallReporter(this.#scope.shared, { collection: name }));
+  dataset<Value>(name: string, options?: ItemsOptions<Value>): Promise<Items<Value>> {
+    return this.#report("dataset", async () => {
+      checkText("name", name);
+      const own = optionsOf<ItemsOptions<Value>>(options, ITEMS_OPTIONS);
+      this.#checkNamed("dataset()", own, 'the option encoding, which may be "structured"');
+      const parts = await openItems(this.#scope, name, { durability: this.durability, ...own });
+      return new Items(name, parts, new CallReporter(this.#scope.shared, { collection: name }));
+    });
   }
 
   /** Rehearses the pending migrations and the new indexes, gives each record to the validator, and writes nothing. */
@@ -115,8 +98,11 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     Value = Record<string, unknown>,
     const Indexes extends IndexDeclarations<Value> = IndexDeclarations<Value>,
   >(name: string, options?: CollectionOptions<Value, Indexes>): Promise<Collection<Value, Indexes>>;
-  async collection(name: string, options?: CollectionOptions): Promise<unknown> {
-    return (await this.#open("collection", ({ openingOf }) => [openingOf(name, options)]))[name];
+  collection(name: string, options?: CollectionOptions): Promise<unknown> {
+    return this.#report(
+      "collection",
+      async () => (await this.#open("collection", ({ openingOf }) => [openingOf(name, options)]))[name],
+    );
   }
 
   /** Rehearses the release of several collections, and writes nothing. */
@@ -133,58 +119,68 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
     collections: CollectionDeclarations<All>,
     options?: CollectionsOptions & { readonly dryRun?: false | undefined },
   ): Promise<{ [Name in keyof All]: Collection<RecordOf<All[Name]>, IndexesOf<All[Name]>> }>;
-  async collections(collections: object, options?: CollectionsOptions): Promise<unknown> {
-    return await this.#open("collections", ({ openingsOf }) => openingsOf(collections, options));
+  collections(collections: object, options?: CollectionsOptions): Promise<unknown> {
+    return this.#report("collections", () =>
+      this.#open("collections", ({ openingsOf }) => openingsOf(collections, options)),
+    );
   }
 
   /** Opens a job queue, and creates it if it does not exist. */
-  async queue<Data = unknown, Result = unknown>(
+  queue<Data = unknown, Result = unknown>(
     name: string,
     options?: QueueOptions,
   ): Promise<Queue<Data, Result>> {
-    this.#checkNamed("queue()", options, 'encoding: "structured"');
-    return await openQueue(this.#scope, name, options, this.durability);
+    return this.#report("queue", async () => {
+      this.#checkNamed("queue()", options, 'encoding: "structured"');
+      return await openQueue(this.#scope, name, options, this.durability);
+    });
   }
 
   /** The names of all datasets, in order. */
-  async datasets(options?: SignalOptions): Promise<readonly string[]> {
-    const signal = signalOf(options);
-    const names = await this.#scope.call(() =>
-      this.#scope.volume.repeat((volume) => volume.member.datasets({ signal }), signal),
-    );
-    return names.filter((name) => !isLedgerName(name));
+  datasets(options?: SignalOptions): Promise<readonly string[]> {
+    return this.#report("datasets", async () => {
+      const signal = signalOf(options);
+      const names = await this.#scope.call(() =>
+        this.#scope.volume.repeat((volume) => volume.member.datasets({ signal }), signal),
+      );
+      return names.filter((name) => !isLedgerName(name));
+    });
   }
 
   /** Permanently deletes a dataset and all its items. */
-  async destroyDataset(name: string, options?: SignalOptions): Promise<void> {
-    this.#checks?.plain("destroyDataset");
-    const signal = signalOf(options);
-    const { shared } = this.#scope;
-    const { places } = shared.line;
-    const { stamp } = places;
-    const origin = shared.line.bodies.calling?.origin;
-    let id: bigint | undefined;
-    const destroy = async (volume: VolumePort): Promise<void> => {
-      const listing = volume.member.datasetInfos({ under: name, signal });
-      const infos = (await unlessError(listing, "ERR_HOLDFAST_DATASET_UNKNOWN")) ?? [];
-      const [found] = infos;
-      // On a retry, the earlier attempt may have destroyed the dataset already. A new dataset with that name must stay.
-      if (id !== undefined && found?.id !== id) return;
-      id = found?.id;
-      // The dataset is destroyed only after this thread's earlier calls on it have ended, so that they do not find it
-      // gone.
-      const extent = id === undefined ? [] : new CallLine(shared.line, id).extentOf({});
-      const earlier = places.before(stamp, { extent, kind: undefined, origin });
-      if (earlier !== undefined) await cancellable(earlier, signal, "destroying the dataset");
-      await destroyWithLedger(volume, { url: shared.found.url, name, infos }, signal);
-    };
-    await this.#scope.write(() => shared.change(this.#scope.volume, destroy, signal));
+  destroyDataset(name: string, options?: SignalOptions): Promise<void> {
+    return this.#report("destroyDataset", async () => {
+      this.#checks?.plain("destroyDataset");
+      const signal = signalOf(options);
+      const { shared } = this.#scope;
+      const { places } = shared.line;
+      const { stamp } = places;
+      const origin = shared.line.bodies.calling?.origin;
+      let id: bigint | undefined;
+      const destroy = async (volume: VolumePort): Promise<void> => {
+        const listing = volume.member.datasetInfos({ under: name, signal });
+        const infos = (await unlessError(listing, "ERR_HOLDFAST_DATASET_UNKNOWN")) ?? [];
+        const [found] = infos;
+        // On a retry, the earlier attempt may have destroyed the dataset already. A new dataset with that name must stay.
+        if (id !== undefined && found?.id !== id) return;
+        id = found?.id;
+        // The dataset is destroyed only after this thread's earlier calls on it have ended, so that they do not find it
+        // gone.
+        const extent = id === undefined ? [] : new CallLine(shared.line, id).extentOf({});
+        const earlier = places.before(stamp, { extent, kind: undefined, origin });
+        if (earlier !== undefined) await cancellable(earlier, signal, "destroying the dataset");
+        await destroyWithLedger(volume, { url: shared.found.url, name, infos }, signal);
+      };
+      await this.#scope.write(() => shared.change(this.#scope.volume, destroy, signal));
+    });
   }
 
   /** Opens a store for objects of any size, such as uploaded files, and creates it if it does not exist. */
-  async objects(name: string, options?: ObjectsOptions): Promise<Objects> {
-    this.#checkNamed("objects()", options, 'encoding: "bytes"');
-    return await openObjects(this.#scope, name, options);
+  objects(name: string, options?: ObjectsOptions): Promise<Objects> {
+    return this.#report("objects", async () => {
+      this.#checkNamed("objects()", options, 'encoding: "bytes"');
+      return await openObjects(this.#scope, name, options);
+    });
   }
 
   /**
@@ -195,17 +191,19 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
    * @throws {@link FileError} when the file exists or cannot be written.
    */
   backup(path: string | URL, options?: SaveOptions): Promise<SavedBackup> {
-    return saveBackup(this.#scope, path, options);
+    return this.#report("backup", () => saveBackup(this.#scope, path, options));
   }
 
   /**
    * Makes relaxed writes durable: all that any process has acknowledged, and the earlier ones of this thread that were not awaited.
    * A transaction counts only once it has resolved.
    */
-  async flush(options?: SignalOptions): Promise<void> {
-    const signal = signalOf(options);
-    const { line } = this.#scope.shared;
-    await this.#scope.call(() => line.afterWrites(() => flush(this.#scope.volume, signal), signal));
+  flush(options?: SignalOptions): Promise<void> {
+    return this.#report("flush", async () => {
+      const signal = signalOf(options);
+      const { line } = this.#scope.shared;
+      await this.#scope.call(() => line.afterWrites(() => flush(this.#scope.volume, signal), signal));
+    });
   }
 
   /**
@@ -213,24 +211,28 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
    *
    * @throws {@link BackupError} with the cause if they cannot be sent now, or if no process sends a backup.
    */
-  async flushBackup(options?: SignalOptions): Promise<void> {
-    const signal = signalOf(options);
-    // In a database that has ended, the error of a round names the other database, and the history with the last writes.
-    const { line, lasting } = this.#scope.shared;
-    await this.#scope.write(() =>
-      line.afterWrites(
-        () => lasting.repeat((volume) => flushBackup(volume, "for a program", signal), signal),
-        signal,
-      ),
-    );
+  flushBackup(options?: SignalOptions): Promise<void> {
+    return this.#report("flushBackup", async () => {
+      const signal = signalOf(options);
+      // In a database that has ended, the error of a round names the other database, and the history with the last writes.
+      const { line, lasting } = this.#scope.shared;
+      await this.#scope.write(() =>
+        line.afterWrites(
+          () => lasting.repeat((volume) => flushBackup(volume, "for a program", signal), signal),
+          signal,
+        ),
+      );
+    });
   }
 
   /** Health, size, processes, last backup, recent errors and queues, as `holdfast status` shows them. It also answers while the disk or the server does not. */
-  async status(options?: SignalOptions): Promise<DatabaseStatus> {
-    const signal = signalOf(options);
-    const { shared } = this.#scope;
-    const health = await this.#scope.call(() => statusOf(shared, signal));
-    return shared.found.free === undefined ? health : { ...health, location: MEMORY };
+  status(options?: SignalOptions): Promise<DatabaseStatus> {
+    return this.#report("status", async () => {
+      const signal = signalOf(options);
+      const { shared } = this.#scope;
+      const health = await this.#scope.call(() => statusOf(shared, signal));
+      return shared.found.free === undefined ? health : { ...health, location: MEMORY };
+    });
   }
 
   /** The URL of the volume, which is equal for all handles of one location. @internal */
@@ -265,12 +267,12 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
 
   /** Waits for a named lock. It excludes all other callers, also those of this process. */
   lock(name: string, options?: TakeLockOptions): Promise<DatabaseLock> {
-    return this.#locks.lock(name, options);
+    return this.#report("lock", () => this.#locks.lock(name, options));
   }
 
   /** Takes a named lock if it is free, and resolves with undefined otherwise. */
   tryLock(name: string, options?: TakeLockOptions): Promise<DatabaseLock | undefined> {
-    return this.#locks.tryLock(name, options);
+    return this.#report("tryLock", () => this.#locks.tryLock(name, options));
   }
 
   /** Waits until the caller is the leader. The caller holds the lock `name` until the lock is released or lost, or `signal` aborts. */
@@ -281,9 +283,11 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
    */
   leader(name: string, lead: Lead, options?: LeadOptions): Promise<void>;
   leader(name: string, second?: Lead | LeadOptions, options?: LeadOptions): Promise<DatabaseLock | void> {
-    return typeof second === "function"
-      ? outsideBodies(() => this.#locks.lead(name, second, options))
-      : this.#locks.leader(name, second);
+    return this.#report("leader", () =>
+      typeof second === "function"
+        ? outsideBodies(() => this.#locks.lead(name, second, options))
+        : this.#locks.leader(name, second),
+    );
   }
 
   /** Adds a listener for the event "lost", "rejoined" or "superseded". */
@@ -317,11 +321,13 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
    * It makes earlier relaxed writes durable. A process may also exit without calling it.
    * If `signal` aborts, the running jobs return to their queues, and the call rejects.
    */
-  async close(options?: SignalOptions): Promise<void> {
-    const signal = signalOf(options);
-    const closed = this.#scope.close({ signal });
-    this.#locks.releaseCaller();
-    await closed;
+  close(options?: SignalOptions): Promise<void> {
+    const close = async (): Promise<void> => {
+      const closed = this.#scope.close({ signal: signalOf(options) });
+      this.#locks.releaseCaller();
+      await closed;
+    };
+    return this.#reporter.run("close", "other", close, true);
   }
 
   /** For `await using`. */
@@ -332,6 +338,10 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
   /** True if `open` was given a codec. Adapters cannot use it. @internal */
   get hasCodec(): boolean {
     return typeof this.#encoding === "object";
+  }
+
+  #report<R>(name: keyof Database & string, work: () => Promise<R>): Promise<R> {
+    return this.#reporter.run(name, "other", () => settling(work));
   }
 
   #open(call: string, checking: Checking): Promise<Record<string, unknown>> {

@@ -55,7 +55,7 @@ import {
   timedOptionsOf,
 } from "./arguments.ts";
 import { errorOfCall, failing, scanOrRefusal, streamOfCall } from "../calls/call-errors.ts";
-import { type CallReporter, type Counting, reportCalls } from "../calls/call-reporter.ts";
+import type { CallReporter, Counting } from "../calls/call-reporter.ts";
 import { withinCall } from "../calls/within-call.ts";
 import { lastingWatch } from "./lasting-watch.ts";
 import {
@@ -115,12 +115,6 @@ export class Items<T = unknown> {
   readonly #codec: Codec<T>;
   readonly #reporter: CallReporter | undefined;
   #withinCall: Items<T> | undefined;
-
-  static {
-    reportCalls<Items>(this.prototype, (items) => items.#reporter, {
-      other: ["allocateIds", "usage", "snapshot", "snapshots", "rollback", "destroySnapshot"],
-    });
-  }
 
   /** @internal */
   constructor(name: string, parts: ItemsParts<T>, reporter?: CallReporter) {
@@ -310,14 +304,16 @@ export class Items<T = unknown> {
    * Allocates `count` consecutive ids, and resolves with the first. The dataset never returns an id twice.
    * Ids increase from call to call, unless `pooled` is set.
    */
-  async allocateIds(count: number, options?: AllocateIdsOptions): Promise<bigint> {
-    checkIdCount(count);
-    const own = optionsOf(options, IDS_OPTIONS);
-    // A retry after rejoining is safe: it only leaves a gap in the ids.
-    const { scope, dataset } = this.#parts;
-    return await scope.write(() =>
-      scope.shared.change(dataset, (port) => new MemberItems(port).allocateIds(count, own), own.signal),
-    );
+  allocateIds(count: number, options?: AllocateIdsOptions): Promise<bigint> {
+    return this.#report("allocateIds", async () => {
+      checkIdCount(count);
+      const own = optionsOf(options, IDS_OPTIONS);
+      // A retry after rejoining is safe: it only leaves a gap in the ids.
+      const { scope, dataset } = this.#parts;
+      return await scope.write(() =>
+        scope.shared.change(dataset, (port) => new MemberItems(port).allocateIds(count, own), own.signal),
+      );
+    });
   }
 
   /** Iterates over the items in key order, as they were when the iteration began. A scan does not block writers. */
@@ -381,31 +377,35 @@ export class Items<T = unknown> {
   }
 
   /** The limit of this dataset and how much of it is used; undefined if it has none. */
-  async usage(options?: SignalOptions): Promise<DatasetUsage | undefined> {
-    const signal = signalOf(options);
-    const { scope, line, limit } = this.#parts;
-    const read = async (): Promise<DatasetUsage | undefined> =>
-      limit && (await line.afterWrites(() => limit.usage(signal), signal));
-    // It needs transactions on the ledger, but changes nothing that a program can read.
-    return await outsideMigration(() => scope.write(read));
+  usage(options?: SignalOptions): Promise<DatasetUsage | undefined> {
+    return this.#report("usage", async () => {
+      const signal = signalOf(options);
+      const { scope, line, limit } = this.#parts;
+      const read = async (): Promise<DatasetUsage | undefined> =>
+        limit && (await line.afterWrites(() => limit.usage(signal), signal));
+      // It needs transactions on the ledger, but changes nothing that a program can read.
+      return await outsideMigration(() => scope.write(read));
+    });
   }
 
   /**
    * Takes a named snapshot of the current state of this dataset. On a database that is only "main", so there the call is refused if "main" is
    * empty and another dataset, a collection, a queue or a store exists.
    */
-  async snapshot(name: string, options?: SignalOptions): Promise<SnapshotInfo> {
-    return await takeSnapshot(this.#parts, name, signalOf(options));
+  snapshot(name: string, options?: SignalOptions): Promise<SnapshotInfo> {
+    return this.#report("snapshot", () => takeSnapshot(this.#parts, name, signalOf(options)));
   }
 
   /** The snapshots, oldest first. */
-  async snapshots(options?: SignalOptions): Promise<readonly SnapshotInfo[]> {
-    const signal = signalOf(options);
-    return await this.#parts.dataset.repeat(
-      async (port) => await pastOf(port).snapshots(signal),
-      signal,
-      this.#parts.scope,
-    );
+  snapshots(options?: SignalOptions): Promise<readonly SnapshotInfo[]> {
+    return this.#report("snapshots", async () => {
+      const signal = signalOf(options);
+      return await this.#parts.dataset.repeat(
+        async (port) => await pastOf(port).snapshots(signal),
+        signal,
+        this.#parts.scope,
+      );
+    });
   }
 
   /** A handle for reading a snapshot. */
@@ -414,19 +414,23 @@ export class Items<T = unknown> {
   }
 
   /** Atomically replaces the content of the dataset with that of a snapshot. Writes by other processes fail during the rollback. */
-  async rollback(snapshot: string, options?: SignalOptions): Promise<void> {
-    this.#parts.checks?.plain("rollback");
-    const signal = signalOf(options);
-    const rollBackAndCount = async (): Promise<void> => {
-      await rollBack(this.#parts, snapshot, signal);
-      await this.#parts.limit?.recount(signal);
-    };
-    await this.#writes.alone({}, rollBackAndCount, signal);
+  rollback(snapshot: string, options?: SignalOptions): Promise<void> {
+    return this.#report("rollback", async () => {
+      this.#parts.checks?.plain("rollback");
+      const signal = signalOf(options);
+      const rollBackAndCount = async (): Promise<void> => {
+        await rollBack(this.#parts, snapshot, signal);
+        await this.#parts.limit?.recount(signal);
+      };
+      await this.#writes.alone({}, rollBackAndCount, signal);
+    });
   }
 
   /** Permanently deletes a snapshot. */
-  async destroySnapshot(name: string, options?: SignalOptions): Promise<void> {
-    await destroySnapshot(this.#parts, name, signalOf(options));
+  destroySnapshot(name: string, options?: SignalOptions): Promise<void> {
+    return this.#report("destroySnapshot", async () => {
+      await destroySnapshot(this.#parts, name, signalOf(options));
+    });
   }
 
   /** @internal */
@@ -434,7 +438,12 @@ export class Items<T = unknown> {
     return joining.in(this.#parts, this);
   }
 
-  /** Reports a call to metrics and traces, and first checks it for mistakes. What `work` throws becomes a rejection. */
+  /** Reports a call to metrics and traces. What `work` throws becomes a rejection. */
+  #report<R>(name: keyof Items & string, work: () => Promise<R>): Promise<R> {
+    return this.#reporter?.run(name, "other", () => settling(work)) ?? settling(work);
+  }
+
+  /** Like `#report`, and first checks the call for mistakes. */
   #call<R>(
     name: keyof Items & string,
     counting: Counting,

@@ -3,6 +3,7 @@ import {
   checkText,
   copyBytes,
   type MaybePromise,
+  settling,
   signalOf,
   type SignalOptions,
 } from "@holdfast/environment/internal";
@@ -33,7 +34,7 @@ import type { Lasting, Membership } from "@holdfast/volume-node";
 import { equalBytes } from "@holdfast/wire-format/internal";
 import { keysOf, requireKey } from "./arguments.ts";
 import { scanOrRefusal } from "../calls/call-errors.ts";
-import { type CallReporter, reportCalls } from "../calls/call-reporter.ts";
+import type { CallReporter } from "../calls/call-reporter.ts";
 import { type KeyRangeOptions, type PageOptions, pageRangeOf, rangeOf } from "../calls/options.ts";
 import { change } from "../calls/remedies.ts";
 import { collect } from "../calls/runner.ts";
@@ -132,12 +133,6 @@ export class PastItems<T = unknown> {
   readonly #past: Lasting<SnapshotPort>;
   readonly #reporter: CallReporter | undefined;
 
-  static {
-    reportCalls<PastItems>(this.prototype, (items) => items.#reporter, {
-      other: ["get", "getMany", "page", "count"],
-    });
-  }
-
   /** @internal */
   constructor(parts: ItemsParts<T>, past: Lasting<SnapshotPort>, reporter?: CallReporter) {
     this.#reporter = reporter;
@@ -148,13 +143,15 @@ export class PastItems<T = unknown> {
   /** The value that a key had. */
   get<Value extends T = T>(key: string, options?: SignalOptions): NoInfer<Promise<Value | undefined>>;
   get<_ extends T = T>(key: string, options?: SignalOptions): Promise<T | undefined>;
-  async get(key: string, options?: SignalOptions): Promise<T | undefined> {
-    const [own, signal] = [requireKey(key), signalOf(options)];
-    return decodeValue(
-      this.#parts.encoding,
-      own,
-      await this.#read((past) => past.view(own, copyOf, signal), signal),
-    );
+  get(key: string, options?: SignalOptions): Promise<T | undefined> {
+    return this.#report("get", async () => {
+      const [own, signal] = [requireKey(key), signalOf(options)];
+      return decodeValue(
+        this.#parts.encoding,
+        own,
+        await this.#read((past) => past.view(own, copyOf, signal), signal),
+      );
+    });
   }
 
   /** The values that several keys had, in their order. */
@@ -163,13 +160,15 @@ export class PastItems<T = unknown> {
     options?: SignalOptions,
   ): NoInfer<Promise<(Value | undefined)[]>>;
   getMany<_ extends T = T>(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]>;
-  async getMany(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]> {
-    const [own, signal] = [keysOf(keys), signalOf(options)];
-    return decodeValues(
-      this.#parts.encoding,
-      own,
-      await this.#read((past) => past.getMany(own, signal), signal),
-    );
+  getMany(keys: readonly string[], options?: SignalOptions): Promise<(T | undefined)[]> {
+    return this.#report("getMany", async () => {
+      const [own, signal] = [keysOf(keys), signalOf(options)];
+      return decodeValues(
+        this.#parts.encoding,
+        own,
+        await this.#read((past) => past.getMany(own, signal), signal),
+      );
+    });
   }
 
   /** The items in key order. */
@@ -184,11 +183,13 @@ export class PastItems<T = unknown> {
   /** The items of a scan as an array. */
   page<Value extends T = T>(options: PageOptions): NoInfer<Promise<EncodedEntry<Value>[]>>;
   page<_ extends T = T>(options: PageOptions): Promise<EncodedEntry<T>[]>;
-  async page(options: PageOptions): Promise<EncodedEntry<T>[]> {
-    const { scope, encoding, checks } = this.#parts;
-    checks?.given("page", options);
-    const pages = lastingPastScan(this.#past, pageRangeOf(options));
-    return await scope.call(() => collect(pages, (entry) => decodeEntry(encoding, entry)));
+  page(options: PageOptions): Promise<EncodedEntry<T>[]> {
+    return this.#report("page", async () => {
+      const { scope, encoding, checks } = this.#parts;
+      checks?.given("page", options);
+      const pages = lastingPastScan(this.#past, pageRangeOf(options));
+      return await scope.call(() => collect(pages, (entry) => decodeEntry(encoding, entry)));
+    });
   }
 
   /** Like {@link scan}, but yields only the keys, and decodes no value. */
@@ -197,10 +198,16 @@ export class PastItems<T = unknown> {
   }
 
   /** The number of items that a scan would find. */
-  async count(options?: KeyRangeOptions): Promise<number> {
-    this.#parts.checks?.given("count", options);
-    const range = rangeOf(options);
-    return await this.#read((past) => past.count(range), range.signal);
+  count(options?: KeyRangeOptions): Promise<number> {
+    return this.#report("count", async () => {
+      this.#parts.checks?.given("count", options);
+      const range = rangeOf(options);
+      return await this.#read((past) => past.count(range), range.signal);
+    });
+  }
+
+  #report<R>(name: keyof PastItems & string, work: () => Promise<R>): Promise<R> {
+    return this.#reporter?.run(name, "other", () => settling(work)) ?? settling(work);
   }
 
   #read<R>(work: (snapshot: SnapshotPort) => MaybePromise<R>, signal: AbortSignal | undefined): Promise<R> {

@@ -1,7 +1,6 @@
 /* An object store of a database: strict options, and calls that the handle's `close` waits for. */
 import {
   checkBoolean,
-  checkFunction,
   checkSignal,
   keepOutcome,
   oneOf,
@@ -11,11 +10,12 @@ import {
   SIGNAL_OPTIONS,
   type SignalOptions,
 } from "@holdfast/environment/internal";
+import { OBJECT_OPTIONS } from "@holdfast/member/internal";
 import { CallChecks, isInMigration } from "@holdfast/mistakes";
-import type { AppendOptions, ObjectStore, OpenObject, PutOptions } from "@holdfast/object-store";
+import type { ObjectStore, OpenObject } from "@holdfast/object-store";
 import { WEIGHTS } from "@holdfast/item-store/internal";
 import { type IndependenceOptions, lastingStore, openStores } from "@holdfast/volume-node";
-import { CallReporter, reportCalls } from "../calls/call-reporter.ts";
+import { CallReporter } from "../calls/call-reporter.ts";
 import { closerOf, closeWithScope, steps } from "../handle/dropped.ts";
 import { ObjectWrites } from "./object-writes.ts";
 import { checkedLater } from "../calls/options.ts";
@@ -44,28 +44,7 @@ const STORE: OptionChecks<ObjectsOptions> = {
   independent: checkBoolean,
   signal: checkSignal,
 };
-const FETCH = { onWait: checkFunction, signal: checkSignal };
-const OPEN = { ...FETCH, version: checkedLater, maxAgeMs: checkedLater, allowStale: checkBoolean };
-const RANGE = { ...FETCH, start: checkedLater, end: checkedLater, allocate: checkFunction };
-const READ = { ...OPEN, ...RANGE };
-const FOLDER = {
-  ...FETCH,
-  after: checkedLater,
-  limit: checkedLater,
-  cached: checkBoolean,
-  onPartial: checkFunction,
-  onLeftOut: checkFunction,
-};
-const LIST = { ...FOLDER, prefix: checkedLater };
-const DELETE = { ifVersion: checkedLater, signal: checkSignal };
-const APPEND: OptionChecks<AppendOptions> = {
-  ...DELETE,
-  size: checkedLater,
-  contentType: checkedLater,
-  onProgress: checkFunction,
-  onCommit: checkFunction,
-};
-const PUT: OptionChecks<PutOptions> = { ...APPEND, sha256: checkedLater, ifAbsent: checkBoolean };
+const { APPEND, DELETE, FETCH, FOLDER, LIST, OPEN, PUT, RANGE, READ } = OBJECT_OPTIONS;
 
 /** See `Database.objects`. */
 export async function openObjects(
@@ -92,31 +71,32 @@ export async function openObjects(
     { bodies: scope.shared.bodies, clock: scope.shared },
     { of: "store", independent },
   );
+  const read = <R>(call: string, work: () => Promise<R>): Promise<R> =>
+    reporter.run(call, "other", () => scope.call(work));
   const change = <R>(call: string, work: () => Promise<R>): Promise<R> =>
-    settling(() => {
-      checks.plain(call);
-      return scope.write(work, WEIGHTS.heavy);
-    });
-  const objects: Objects = {
+    reporter.run(call, "other", () =>
+      settling(() => {
+        checks.plain(call);
+        return scope.write(work, WEIGHTS.heavy);
+      }),
+    );
+  return {
     name,
     put: (object, source, options) =>
       change("put", () => writes.put(object, source, optionsOf(options, PUT))),
     append: (object, source, options) =>
       change("append", () => writes.append(object, source, optionsOf(options, APPEND))),
     delete: (object, options) => change("delete", () => writes.delete(object, optionsOf(options, DELETE))),
-    stat: (object, options) => scope.call(() => store.stat(object, optionsOf(options, FETCH))),
-    read: (object, options) => scope.call(() => store.read(object, optionsOf(options, READ))),
-    usage: (options) => scope.call(() => store.usage(optionsOf(options, SIGNAL_OPTIONS))),
+    stat: (object, options) => read("stat", () => store.stat(object, optionsOf(options, FETCH))),
+    read: (object, options) => read("read", () => store.read(object, optionsOf(options, READ))),
+    usage: (options) => read("usage", () => store.usage(optionsOf(options, SIGNAL_OPTIONS))),
     list: (options) => stepsOf("list", () => store.list(optionsOf(options, LIST))),
     listFolder: (prefix, options) =>
       stepsOf("listFolder", () => store.listFolder(prefix, optionsOf(options, FOLDER))),
     stream: (object, options) => stepsOf("stream", () => store.stream(object, optionsOf(options, READ))),
     open: (object, options) =>
-      scope.call(async () => owned(scope, reporter, await store.open(object, optionsOf(options, OPEN)))),
+      read("open", async () => owned(scope, reporter, await store.open(object, optionsOf(options, OPEN)))),
   };
-  return reportCalls(objects, () => reporter, {
-    other: ["put", "append", "delete", "stat", "read", "usage", "open"],
-  });
 }
 
 /** Wraps an open object so that it closes with its handle, or when it and all its methods and streams are garbage-collected. */

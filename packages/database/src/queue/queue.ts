@@ -10,6 +10,7 @@ import {
   checkFunction,
   checkLive,
   optionsOf,
+  settling,
   signalOf,
   type SignalOptions,
 } from "@holdfast/environment/internal";
@@ -52,7 +53,7 @@ import {
 import { CallChecks, outsideBodies, outsideMigration } from "@holdfast/mistakes";
 import { inBackground } from "../calls/background.ts";
 import { optionalToAwait, streamOfCall } from "../calls/call-errors.ts";
-import { CallReporter, reportCalls } from "../calls/call-reporter.ts";
+import { CallReporter } from "../calls/call-reporter.ts";
 import { Items } from "../items/items.ts";
 import { openOwnItems } from "../items/open-dataset.ts";
 import type { CallKeys } from "../order/call-line.ts";
@@ -153,39 +154,13 @@ export class Queue<Data = unknown, Result = unknown> {
   readonly #parts: ItemsParts<string>;
   readonly #items: Items<string>;
   readonly #checks: CallChecks;
+  readonly #reporter: CallReporter;
   readonly #defaults: JobRules;
   readonly #values: JobValues;
   readonly #producer: Producer;
   readonly #feed: Feed;
   readonly #recentIds: RecentIds = new RecentIds();
   #itemsWithinCall: Items<string> | undefined;
-
-  static {
-    reportCalls<Queue>(
-      this.prototype,
-      (queue) => new CallReporter(queue.#parts.scope.shared, { queue: queue.name }),
-      {
-        transaction: [
-          "add",
-          "retry",
-          "remove",
-          "cancel",
-          "clean",
-          "updateData",
-          "promote",
-          "pause",
-          "resume",
-          "schedule",
-          "unschedule",
-          "setGlobalConcurrency",
-          "removeGlobalConcurrency",
-          "setGlobalRateLimit",
-          "removeGlobalRateLimit",
-        ],
-        other: ["waitUntilFinished", "counts", "get", "list", "failed", "limits", "isPaused", "schedules"],
-      },
-    );
-  }
 
   /** @internal */
   constructor(
@@ -198,6 +173,7 @@ export class Queue<Data = unknown, Result = unknown> {
     }: { readonly defaults: JobRules; readonly values: JobValues; readonly checks: CallChecks },
   ) {
     this.#checks = checks;
+    this.#reporter = new CallReporter(parts.scope.shared, { queue: name });
     this.name = name;
     this.#parts = parts;
     this.#items = new Items(parts.identity.name, parts);
@@ -209,13 +185,12 @@ export class Queue<Data = unknown, Result = unknown> {
 
   /** Adds a job, and resolves when it is durable, unless the handle is relaxed. @throws TypeError for data that an item could not hold. */
   add(data: Data, options?: AddJobOptions): Promise<AddedJob> {
-    if (arguments.length > 2) return Promise.reject(new TypeError(NO_NAME));
-    // In a transaction errors are thrown synchronously, because the body may not await the result.
-    if (options?.transaction !== undefined) return this.#add(data, options);
-    return new Promise((resolve) => {
-      this.#checks.plain("add");
-      resolve(this.#add(data, options));
-    });
+    const hasName = arguments.length > 2;
+    const add = (): Promise<AddedJob> =>
+      hasName ? Promise.reject(new TypeError(NO_NAME)) : this.#add(data, options);
+    if (options?.transaction === undefined) return this.#change("add", add);
+    // A transaction's body may not await the result. So errors are thrown synchronously, and pending calls cause no refusal.
+    return this.#reporter.run("add", "transaction", add, true);
   }
 
   /** Starts a worker in this process. The worker runs until it or the database is closed. It stores the rules that this handle names, except for `priority`, with the queue. */
@@ -241,9 +216,11 @@ export class Queue<Data = unknown, Result = unknown> {
    * Resolves with the result of a job, also if it has ended already. The job needs the option `keepCompleted`.
    * @throws `JobFailedError` if its last attempt fails, and `JobUnavailableError` if it is unknown, is removed, is cancelled or is not kept.
    */
-  async waitUntilFinished(id: string, options?: SignalOptions): Promise<Result> {
-    checkJobId("id", id);
-    return await this.#follow(id, signalOf(options)).result<Result>(this.#values.decode);
+  waitUntilFinished(id: string, options?: SignalOptions): Promise<Result> {
+    return this.#call("waitUntilFinished", async () => {
+      checkJobId("id", id);
+      return await this.#follow(id, signalOf(options)).result<Result>(this.#values.decode);
+    });
   }
 
   /** Reports what happens to the jobs of this queue in all processes, from this call on. */
@@ -260,182 +237,211 @@ export class Queue<Data = unknown, Result = unknown> {
   }
 
   /** Counts the jobs. Its cost does not depend on their number. */
-  async counts(options?: SignalOptions): Promise<JobCounts> {
-    const signal = signalOf(options);
-    const read = (): Promise<readonly (string | undefined)[]> =>
-      outsideMigration(() =>
-        this.#inner.transaction((transaction) => transaction.getMany(STATE_KEYS), { signal }),
-      );
-    return countsOf(await this.#read(ALL_KEYS, read, signal));
+  counts(options?: SignalOptions): Promise<JobCounts> {
+    return this.#call("counts", async () => {
+      const signal = signalOf(options);
+      const read = (): Promise<readonly (string | undefined)[]> =>
+        outsideMigration(() =>
+          this.#inner.transaction((transaction) => transaction.getMany(STATE_KEYS), { signal }),
+        );
+      return countsOf(await this.#read(ALL_KEYS, read, signal));
+    });
   }
 
   /** The job with this id; undefined if there is none, or it has ended and is not kept. */
-  async get(id: string, options?: SignalOptions): Promise<JobInfo<Data, Result> | undefined> {
-    checkJobId("id", id);
-    const signal = signalOf(options);
-    const find = async (items: TextReads): Promise<JobInfo<Data, Result> | undefined> => {
-      const [data, failure, index] = await items.getMany([dataKey(id), failedKey(id), INDEX_KEY]);
-      if (data === undefined) return undefined;
-      if (failure === undefined && !isWholeIndex(index)) await indexQueue(askOf(this.#parts), signal);
-      const job = await findJob(items, id, this.#items.wallMs());
-      return job && decodedJob(job, this.#values.decode);
-    };
-    return await this.#read(keysOfJob(id), find, signal);
+  get(id: string, options?: SignalOptions): Promise<JobInfo<Data, Result> | undefined> {
+    return this.#call("get", async () => {
+      checkJobId("id", id);
+      const signal = signalOf(options);
+      const find = async (items: TextReads): Promise<JobInfo<Data, Result> | undefined> => {
+        const [data, failure, index] = await items.getMany([dataKey(id), failedKey(id), INDEX_KEY]);
+        if (data === undefined) return undefined;
+        if (failure === undefined && !isWholeIndex(index)) await indexQueue(askOf(this.#parts), signal);
+        const job = await findJob(items, id, this.#items.wallMs());
+        return job && decodedJob(job, this.#values.decode);
+      };
+      return await this.#read(keysOfJob(id), find, signal);
+    });
   }
 
   /** A page of the jobs in one state. Waiting jobs are listed in the order in which they would start, and failed and completed jobs by id. */
-  async list(state: JobState, options?: ListJobsOptions): Promise<JobPage<Data, Result>> {
-    checkJobState("state", state);
-    const { cursor, limit = DEFAULT_PAGE_JOBS, signal } = optionsOf<ListJobsOptions>(options, LIST_OPTIONS);
-    return await this.#list({ state, cursor, limit }, signal);
+  list(state: JobState, options?: ListJobsOptions): Promise<JobPage<Data, Result>> {
+    return this.#call("list", async () => {
+      checkJobState("state", state);
+      const { cursor, limit = DEFAULT_PAGE_JOBS, signal } = optionsOf<ListJobsOptions>(options, LIST_OPTIONS);
+      return await this.#list({ state, cursor, limit }, signal);
+    });
   }
 
   /** The failed jobs, in the order of their ids. */
-  async failed(options?: FailedJobsOptions): Promise<FailedJob<Data>[]> {
-    const { after, limit = Infinity, signal } = optionsOf<FailedJobsOptions>(options, FAILED_OPTIONS);
-    const cursor = after === undefined ? undefined : cursorOf("failed", 0, `${failedKey(after)}\0`);
-    const { jobs } = await this.#list({ state: "failed", cursor, limit }, signal);
-    return jobs.map(
-      ({ id, data, attempts, failedAtMs = 0, error = "", errorName, errorCode, stack, causes }) => ({
-        id,
-        data,
-        attempts,
-        failedAtMs,
-        error,
-        ...(errorName !== undefined && { errorName }),
-        ...(errorCode !== undefined && { errorCode }),
-        ...(stack !== undefined && { stack }),
-        ...(causes !== undefined && { causes }),
-      }),
-    );
+  failed(options?: FailedJobsOptions): Promise<FailedJob<Data>[]> {
+    return this.#call("failed", async () => {
+      const { after, limit = Infinity, signal } = optionsOf<FailedJobsOptions>(options, FAILED_OPTIONS);
+      const cursor = after === undefined ? undefined : cursorOf("failed", 0, `${failedKey(after)}\0`);
+      const { jobs } = await this.#list({ state: "failed", cursor, limit }, signal);
+      return jobs.map(
+        ({ id, data, attempts, failedAtMs = 0, error = "", errorName, errorCode, stack, causes }) => ({
+          id,
+          data,
+          attempts,
+          failedAtMs,
+          error,
+          ...(errorName !== undefined && { errorName }),
+          ...(errorCode !== undefined && { errorCode }),
+          ...(stack !== undefined && { stack }),
+          ...(causes !== undefined && { causes }),
+        }),
+      );
+    });
   }
 
   /** Queues a failed job again and resets its attempts. Returns false if there is no failed job with this id. */
-  async retry(id: string, options?: SignalOptions): Promise<boolean> {
-    this.#checks.plain("retry");
-    checkJobId("id", id);
-    return await this.#producer.change({ retry: id }, signalOf(options));
+  retry(id: string, options?: SignalOptions): Promise<boolean> {
+    return this.#change("retry", async () => {
+      checkJobId("id", id);
+      return await this.#producer.change({ retry: id }, signalOf(options));
+    });
   }
 
   /** Deletes a job that waits, is delayed or has ended; false if there is no such job, or it is running. */
-  async remove(id: string, options?: SignalOptions): Promise<boolean> {
-    this.#checks.plain("remove");
-    checkJobId("id", id);
-    return await this.#producer.change({ remove: id }, signalOf(options));
+  remove(id: string, options?: SignalOptions): Promise<boolean> {
+    return this.#change("remove", async () => {
+      checkJobId("id", id);
+      return await this.#producer.change({ remove: id }, signalOf(options));
+    });
   }
 
   /**
    * Deletes a job that waits, is delayed, runs or has failed, so that it does not start again. The signal of a running job aborts, in
    * whichever process it runs. Returns false if there is no such job, or it has completed.
    */
-  async cancel(id: string, options?: SignalOptions): Promise<boolean> {
-    this.#checks.plain("cancel");
-    checkJobId("id", id);
-    return await this.#producer.change({ cancel: id }, signalOf(options));
+  cancel(id: string, options?: SignalOptions): Promise<boolean> {
+    return this.#change("cancel", async () => {
+      checkJobId("id", id);
+      return await this.#producer.change({ cancel: id }, signalOf(options));
+    });
   }
 
   /** Deletes the completed or the failed jobs in several commits, and resolves with their number. It also works on a full database. */
-  async clean(state: "completed" | "failed", options?: CleanJobsOptions): Promise<number> {
-    this.#checks.plain("clean");
-    checkEndState("state", state);
-    const { olderThanMs = 0, signal } = optionsOf<CleanJobsOptions>(options, CLEAN_OPTIONS);
-    return await this.#write(ALL_KEYS, (ask) => cleanQueue(ask, { state, olderThanMs }, signal), signal);
+  clean(state: "completed" | "failed", options?: CleanJobsOptions): Promise<number> {
+    return this.#change("clean", async () => {
+      checkEndState("state", state);
+      const { olderThanMs = 0, signal } = optionsOf<CleanJobsOptions>(options, CLEAN_OPTIONS);
+      return await this.#write(ALL_KEYS, (ask) => cleanQueue(ask, { state, olderThanMs }, signal), signal);
+    });
   }
 
   /** Gives new data to a job that waits, is delayed or has failed, and changes nothing else. Returns false for any other job. */
-  async updateData(id: string, data: Data, options?: SignalOptions): Promise<boolean> {
-    this.#checks.plain("updateData");
-    checkJobId("id", id);
-    return await this.#producer.change(
-      { update: id, text: this.#values.encode("data", data) },
-      signalOf(options),
-    );
+  updateData(id: string, data: Data, options?: SignalOptions): Promise<boolean> {
+    return this.#change("updateData", async () => {
+      checkJobId("id", id);
+      return await this.#producer.change(
+        { update: id, text: this.#values.encode("data", data) },
+        signalOf(options),
+      );
+    });
   }
 
   /** Makes a delayed job due now. Returns false if there is no delayed job with this id. */
-  async promote(id: string, options?: SignalOptions): Promise<boolean> {
-    this.#checks.plain("promote");
-    checkJobId("id", id);
-    return await this.#producer.change({ promote: id }, signalOf(options));
+  promote(id: string, options?: SignalOptions): Promise<boolean> {
+    return this.#change("promote", async () => {
+      checkJobId("id", id);
+      return await this.#producer.change({ promote: id }, signalOf(options));
+    });
   }
 
   /** Limits the number of active jobs across all processes, even after a restart. */
-  async setGlobalConcurrency(concurrency: number, options?: SignalOptions): Promise<void> {
-    this.#checks.plain("setGlobalConcurrency");
-    checkJobsLimit("concurrency", concurrency);
-    await this.#limit({ concurrency }, options);
+  setGlobalConcurrency(concurrency: number, options?: SignalOptions): Promise<void> {
+    return this.#change("setGlobalConcurrency", async () => {
+      checkJobsLimit("concurrency", concurrency);
+      await this.#limit({ concurrency }, options);
+    });
   }
 
   /** Removes the limit on the number of active jobs. */
-  async removeGlobalConcurrency(options?: SignalOptions): Promise<void> {
-    this.#checks.plain("removeGlobalConcurrency");
-    await this.#limit({ concurrency: null }, options);
+  removeGlobalConcurrency(options?: SignalOptions): Promise<void> {
+    return this.#change("removeGlobalConcurrency", async () => {
+      await this.#limit({ concurrency: null }, options);
+    });
   }
 
   /** Lets at most `max` attempts start within any `durationMs` milliseconds across all processes, even after a restart. */
-  async setGlobalRateLimit(limit: RateLimit, options?: SignalOptions): Promise<void> {
-    this.#checks.plain("setGlobalRateLimit");
-    await this.#limit({ rateLimit: rateLimitOf(limit) }, options);
+  setGlobalRateLimit(limit: RateLimit, options?: SignalOptions): Promise<void> {
+    return this.#change("setGlobalRateLimit", async () => {
+      await this.#limit({ rateLimit: rateLimitOf(limit) }, options);
+    });
   }
 
   /** Removes the rate limit, and ends the queue's wait after a `RateLimitError`. */
-  async removeGlobalRateLimit(options?: SignalOptions): Promise<void> {
-    this.#checks.plain("removeGlobalRateLimit");
-    await this.#limit({ rateLimit: null }, options);
+  removeGlobalRateLimit(options?: SignalOptions): Promise<void> {
+    return this.#change("removeGlobalRateLimit", async () => {
+      await this.#limit({ rateLimit: null }, options);
+    });
   }
 
   /** The limits that are in force. */
-  async limits(options?: SignalOptions): Promise<QueueLimits> {
-    return limitsOf(headOf(await this.#items.get(HEAD_KEY, options)), this.#items.wallMs());
+  limits(options?: SignalOptions): Promise<QueueLimits> {
+    return this.#call("limits", async () =>
+      limitsOf(headOf(await this.#items.get(HEAD_KEY, options)), this.#items.wallMs()),
+    );
   }
 
   /** Stops the workers of all processes from taking jobs, even after a restart. Running jobs continue, and jobs can still be added. */
-  async pause(options?: SignalOptions): Promise<void> {
-    this.#checks.plain("pause");
-    await this.#write(ALL_KEYS, (ask) => ask("pause", true), signalOf(options));
+  pause(options?: SignalOptions): Promise<void> {
+    return this.#change("pause", async () => {
+      await this.#write(ALL_KEYS, (ask) => ask("pause", true), signalOf(options));
+    });
   }
 
   /** Resumes a paused queue. */
-  async resume(options?: SignalOptions): Promise<void> {
-    this.#checks.plain("resume");
-    await this.#write(ALL_KEYS, (ask) => ask("pause", false), signalOf(options));
+  resume(options?: SignalOptions): Promise<void> {
+    return this.#change("resume", async () => {
+      await this.#write(ALL_KEYS, (ask) => ask("pause", false), signalOf(options));
+    });
   }
 
   /** True between `pause` and `resume`. */
-  async isPaused(options?: SignalOptions): Promise<boolean> {
-    return headOf(await this.#items.get(HEAD_KEY, options)).isPaused === true;
+  isPaused(options?: SignalOptions): Promise<boolean> {
+    return this.#call(
+      "isPaused",
+      async () => headOf(await this.#items.get(HEAD_KEY, options)).isPaused === true,
+    );
   }
 
   /** Adds one job at each tick, while any process has a worker. Every process may make the same call; a call with other options changes the schedule. */
-  async schedule(name: string, options: ScheduleOptions<Data>): Promise<void> {
-    this.#checks.plain("schedule");
-    checkScheduleName("name", name);
-    const own = optionsOf<ScheduleOptions>(options, SCHEDULE_OPTIONS);
-    const rules = rulesOf(own, this.#defaults);
-    const sinceMs = this.#items.wallMs();
-    const schedule = {
-      name,
-      ...timingOf(own, sinceMs),
-      sinceMs,
-      skipIfUnfinished: own.skipIfUnfinished || undefined,
-      rules,
-      text: this.#values.encode("data", own.data ?? null),
-    };
-    await this.#producer.schedule(schedule, own.signal);
+  schedule(name: string, options: ScheduleOptions<Data>): Promise<void> {
+    return this.#change("schedule", async () => {
+      checkScheduleName("name", name);
+      const own = optionsOf<ScheduleOptions>(options, SCHEDULE_OPTIONS);
+      const rules = rulesOf(own, this.#defaults);
+      const sinceMs = this.#items.wallMs();
+      const schedule = {
+        name,
+        ...timingOf(own, sinceMs),
+        sinceMs,
+        skipIfUnfinished: own.skipIfUnfinished || undefined,
+        rules,
+        text: this.#values.encode("data", own.data ?? null),
+      };
+      await this.#producer.schedule(schedule, own.signal);
+    });
   }
 
   /** Removes a schedule, and keeps the jobs that it has added. Returns false if there is no schedule with this name. */
-  async unschedule(name: string, options?: SignalOptions): Promise<boolean> {
-    this.#checks.plain("unschedule");
-    checkScheduleName("name", name);
-    return (await this.#write([scheduleKey(name)], (ask) => ask("unschedule", name), signalOf(options)))
-      .reply;
+  unschedule(name: string, options?: SignalOptions): Promise<boolean> {
+    return this.#change("unschedule", async () => {
+      checkScheduleName("name", name);
+      return (await this.#write([scheduleKey(name)], (ask) => ask("unschedule", name), signalOf(options)))
+        .reply;
+    });
   }
 
   /** The schedules, in the order of their names. */
-  async schedules(options?: SignalOptions): Promise<ScheduleInfo<Data>[]> {
-    const schedules = await this.#read({ prefix: SCHEDULE_PREFIX }, listSchedules, signalOf(options));
-    return schedules.map((each) => scheduleInfoOf<Data>(each, this.#values.decode));
+  schedules(options?: SignalOptions): Promise<ScheduleInfo<Data>[]> {
+    return this.#call("schedules", async () => {
+      const schedules = await this.#read({ prefix: SCHEDULE_PREFIX }, listSchedules, signalOf(options));
+      return schedules.map((each) => scheduleInfoOf<Data>(each, this.#values.decode));
+    });
   }
 
   /** @internal */
@@ -458,6 +464,19 @@ export class Queue<Data = unknown, Result = unknown> {
         return optionalToAwait(changeWithin(within, { cancel: id }));
       },
     };
+  }
+
+  #call<R>(name: keyof Queue & string, work: () => Promise<R>): Promise<R> {
+    return this.#reporter.run(name, "other", () => settling(work));
+  }
+
+  /** Like `#call`, for a call that changes the queue, and so may be a mistake. */
+  #change<R>(name: keyof Queue & string, work: () => Promise<R>): Promise<R> {
+    const checked = (): Promise<R> => {
+      this.#checks.plain(name);
+      return work();
+    };
+    return this.#reporter.run(name, "transaction", () => settling(checked));
   }
 
   #add(data: Data, options: AddJobOptions | undefined): Promise<AddedJob> {
