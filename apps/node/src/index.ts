@@ -179,6 +179,7 @@ export type {
   QueueStatus,
   WorkStatus,
 } from "@holdfast/monitoring";
+export type { ValueEncoding } from "@holdfast/values";
 export type { EndpointOptions, VolumeEndpoint } from "@holdfast/volume-endpoint";
 export {
   type AppendOptions,
@@ -235,7 +236,6 @@ export {
   type RepairReport,
   restoreVolume,
   type RestoreVolumeOptions,
-  type ValueEncoding,
   verifyBackup,
   Volume,
   type VolumeBackupOptions,

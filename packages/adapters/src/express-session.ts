@@ -5,32 +5,24 @@
  * other requests. For the same reason, `set` only touches if the request has not changed its copy. And it writes a changed copy only
  * while the session still exists, or it would revive a login that was destroyed.
  */
-import { checkText, numberIn, type OptionChecks } from "@holdfast/environment/internal";
+import { numberIn, type OptionChecks } from "@holdfast/environment/internal";
 import { type SessionData, Store } from "express-session";
 import type { AdapterItems, Transaction } from "@holdfast/database";
 import { holdingAnswers, RunningRequests, type SessionRequest } from "./held-answers.ts";
-import { KeySpace } from "./key-space.ts";
-import { OwnItems } from "./own-items.ts";
-import { SessionCopies } from "./session-copies.ts";
 import {
   answer,
-  checkTtl,
-  DEFAULT_TTL_MS,
-  lifeOf,
   recordOf,
   recordTextOf,
-  replaceGeneration,
+  SESSION_OPTIONS,
+  type SessionOptions,
+  Sessions,
   type StoreCallback,
   type StoredSession,
 } from "./session-records.ts";
-import { argumentsOf, type OtherOptions, type Source, SOURCE_OPTIONS, type SourceOptions } from "./source.ts";
+import { argumentsOf, type OtherOptions, type Source } from "./source.ts";
 
 /** Options of {@link HoldfastStore}. */
-export interface HoldfastStoreOptions extends SourceOptions {
-  /** Stores with different prefixes have separate sessions. Default "sess". */
-  readonly prefix?: string | undefined;
-  /** A session whose cookie has no expiry lives this long after its last request. Default one day. */
-  readonly ttlMs?: number | undefined;
+export interface HoldfastStoreOptions extends SessionOptions {
   /**
    * An unchanged session is written only if the request extends it by at least this time.
    * The default is a tenth of the session's lifetime, but at most a minute.
@@ -56,9 +48,7 @@ const MARGIN_MS_MAX = 60_000;
 const MARGIN_SHARE = 1 / 10;
 
 const OPTIONS: OptionChecks<HoldfastStoreOptions> = {
-  ...SOURCE_OPTIONS,
-  prefix: checkText,
-  ttlMs: checkTtl,
+  ...SESSION_OPTIONS,
   touchAfterMs: numberIn(0, Infinity),
 };
 
@@ -69,10 +59,7 @@ const OPTIONS: OptionChecks<HoldfastStoreOptions> = {
  * app.use(session({ secret, resave: false, saveUninitialized: false, store: new HoldfastStore("./data") }));
  */
 export class HoldfastStore extends Store {
-  readonly #items: OwnItems<string>;
-  readonly #keys: KeySpace;
-  readonly #ttlMs: number;
-  readonly #copies: SessionCopies = new SessionCopies();
+  readonly #sessions: Sessions;
   readonly #touchAfterMs: number | undefined;
   /** The settings that each request's cookie had when its session was read or last saved. */
   readonly #readSettings: WeakMap<object, Settings> = new WeakMap();
@@ -84,28 +71,15 @@ export class HoldfastStore extends Store {
   constructor(source: Source, options?: OtherOptions<HoldfastStoreOptions>);
   constructor(first: Source | HoldfastStoreOptions, second?: OtherOptions<HoldfastStoreOptions>) {
     super();
-    const {
-      source,
-      dataset = "express-session",
-      durability,
-      ...options
-    } = argumentsOf([first, second], OPTIONS);
-    this.#keys = new KeySpace(options.prefix ?? "sess");
-    this.#ttlMs = options.ttlMs ?? DEFAULT_TTL_MS;
+    const options = argumentsOf([first, second], OPTIONS);
     this.#touchAfterMs = options.touchAfterMs;
-    this.#items = new OwnItems({
-      source,
-      dataset,
-      open: (db) => db.dataset(dataset, { encoding: "text", durability }),
-    });
+    this.#sessions = new Sessions("express-session", options);
   }
 
   /** The session, or null. */
   get(id: string, callback?: StoreCallback<SessionData | null>): Promise<SessionData | null | undefined> {
     return answer(callback, async () => {
-      const text = await this.#items.use((items) => items.get(this.#keys.itemKeyOf(id)));
-      if (text === undefined) return null;
-      const { session } = recordOf<SessionData>(text);
+      const session = await this.#sessions.get<SessionData>(id);
       if (typeof session === "object" && session !== null) this.#storedIds.set(session, id);
       return session;
     });
@@ -122,8 +96,8 @@ export class HoldfastStore extends Store {
       // A session that is refused fails its response as any other failed save does.
       const settings = await holdingAnswers(isOfRequest ? [request] : [], async () => {
         const text = recordTextOf(id, session);
-        const life = lifeOf(session, this.#ttlMs);
-        const key = this.#keys.itemKeyOf(id);
+        const life = this.#sessions.lifeOf(session);
+        const key = this.#sessions.keys.itemKeyOf(id);
         const replace = async (item: Transaction<string>): Promise<void> => {
           if (await item.has(key)) item.put(key, text, life);
         };
@@ -139,7 +113,9 @@ export class HoldfastStore extends Store {
           return this.#touch(items, id, session);
         };
         const savedSettings = settingsOf(session);
-        await this.#copies.save(session, (copy) => this.#items.use((items) => save(items, copy)));
+        await this.#sessions.copies.save(session, (copy) =>
+          this.#sessions.items.use((items) => save(items, copy)),
+        );
         return savedSettings;
       });
       if (isOfRequest) this.#storedIds.set(session, id);
@@ -154,27 +130,26 @@ export class HoldfastStore extends Store {
     session: StoredSession,
     callback?: StoreCallback,
   ): Promise<void> {
-    const replacement = { id, generation, session, ttlMs: this.#ttlMs, copies: this.#copies };
-    return answer(callback, () => replaceGeneration(this.#items, this.#keys, replacement));
+    return answer(callback, () => this.#sessions.replace(id, generation, session));
   }
 
   /** Updates the session's cookie and expiry, if the session exists. */
   override touch(id: string, session: SessionData, callback?: StoreCallback): Promise<void> {
-    return answer(callback, () => this.#items.use((items) => this.#touch(items, id, session)));
+    return answer(callback, () => this.#sessions.items.use((items) => this.#touch(items, id, session)));
   }
 
   /** Ends a session. It need not exist. */
   destroy(id: string, callback?: StoreCallback): Promise<void> {
-    const remove = (): Promise<void> => this.#items.use((items) => items.delete(this.#keys.itemKeyOf(id)));
+    const remove = (): Promise<void> => this.#sessions.delete(id);
     return answer(callback, () => holdingAnswers(this.#requests.leaving(id), remove));
   }
 
   /** All sessions, each with its `id`. */
   override all(callback?: StoreCallback<ListedSession[]>): Promise<ListedSession[] | undefined> {
     return answer(callback, () =>
-      this.#items.useInSteps(async (items) => {
+      this.#sessions.items.useInSteps(async (items) => {
         const sessions: ListedSession[] = [];
-        for await (const { value } of items.scan({ prefix: this.#keys.prefix })) {
+        for await (const { value } of items.scan({ prefix: this.#sessions.keys.prefix })) {
           const { id, session } = recordOf<SessionData>(value);
           sessions.push({ ...session, id });
         }
@@ -185,19 +160,21 @@ export class HoldfastStore extends Store {
 
   /** The number of sessions. */
   override length(callback?: StoreCallback<number>): Promise<number | undefined> {
-    return answer(callback, () => this.#items.use((items) => items.count({ prefix: this.#keys.prefix })));
+    return answer(callback, () =>
+      this.#sessions.items.use((items) => items.count({ prefix: this.#sessions.keys.prefix })),
+    );
   }
 
   /** Ends all sessions. */
   override clear(callback?: StoreCallback): Promise<void> {
     return answer(callback, async () => {
-      await this.#items.use((items) => items.deleteRange({ prefix: this.#keys.prefix }));
+      await this.#sessions.items.use((items) => items.deleteRange({ prefix: this.#sessions.keys.prefix }));
     });
   }
 
   /** Waits for running calls, and closes the database if the store opened it. A process may also exit without calling it. */
   close(): Promise<void> {
-    return this.#items.close();
+    return this.#sessions.items.close();
   }
 
   /** Called by the middleware with the result of `get`. */
@@ -210,14 +187,14 @@ export class HoldfastStore extends Store {
       this.#requests.add(id, request);
     }
     this.#readSettings.set(session, settingsOf(session));
-    this.#copies.loaded(session);
+    this.#sessions.copies.loaded(session);
     return session;
   }
 
   async #touch(items: AdapterItems<string>, id: string, session: SessionData): Promise<void> {
     const [key, life, settings] = [
-      this.#keys.itemKeyOf(id),
-      lifeOf(session, this.#ttlMs),
+      this.#sessions.keys.itemKeyOf(id),
+      this.#sessions.lifeOf(session),
       settingsOf(session),
     ];
     const endMs = "expiresMs" in life ? items.wallMs() + life.expiresMs : life.expiresAtMs;

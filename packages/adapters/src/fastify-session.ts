@@ -1,32 +1,19 @@
 /* A store for @fastify/session. It imports no framework. */
-import { checkText, type OptionChecks } from "@holdfast/environment/internal";
-import { KeySpace } from "./key-space.ts";
-import { OwnItems } from "./own-items.ts";
-import { SessionCopies } from "./session-copies.ts";
 import {
   answer,
-  checkTtl,
-  DEFAULT_TTL_MS,
-  lifeOf,
-  recordOf,
   recordTextOf,
-  replaceGeneration,
+  SESSION_OPTIONS,
+  type SessionOptions,
+  Sessions,
   type StoreCallback,
   type StoredSession,
 } from "./session-records.ts";
-import { argumentsOf, type OtherOptions, type Source, SOURCE_OPTIONS, type SourceOptions } from "./source.ts";
+import { argumentsOf, type OtherOptions, type Source } from "./source.ts";
 
 export type { StoreCallback, StoredSession };
 
 /** Options of {@link HoldfastStore}. */
-export interface HoldfastStoreOptions extends SourceOptions {
-  /** Stores with different prefixes have separate sessions. Default "sess". */
-  readonly prefix?: string | undefined;
-  /** A session whose cookie has no expiry lives this long after it was last saved. Default one day. */
-  readonly ttlMs?: number | undefined;
-}
-
-const OPTIONS: OptionChecks<HoldfastStoreOptions> = { ...SOURCE_OPTIONS, prefix: checkText, ttlMs: checkTtl };
+export interface HoldfastStoreOptions extends SessionOptions {}
 
 /**
  * A session store that all processes share.
@@ -35,28 +22,12 @@ const OPTIONS: OptionChecks<HoldfastStoreOptions> = { ...SOURCE_OPTIONS, prefix:
  * app.register(fastifySession, { secret, saveUninitialized: false, store: new HoldfastStore("./data") });
  */
 export class HoldfastStore {
-  readonly #items: OwnItems<string>;
-  readonly #keys: KeySpace;
-  readonly #ttlMs: number;
-  readonly #copies: SessionCopies = new SessionCopies();
+  readonly #sessions: Sessions;
 
   constructor(options: HoldfastStoreOptions);
   constructor(source: Source, options?: OtherOptions<HoldfastStoreOptions>);
   constructor(first: Source | HoldfastStoreOptions, second?: OtherOptions<HoldfastStoreOptions>) {
-    const {
-      source,
-      durability,
-      dataset = "fastify-session",
-      prefix = "sess",
-      ttlMs = DEFAULT_TTL_MS,
-    } = argumentsOf([first, second], OPTIONS);
-    this.#keys = new KeySpace(prefix);
-    this.#ttlMs = ttlMs;
-    this.#items = new OwnItems({
-      source,
-      dataset,
-      open: (db) => db.dataset(dataset, { encoding: "text", durability }),
-    });
+    this.#sessions = new Sessions("fastify-session", argumentsOf([first, second], SESSION_OPTIONS));
   }
 
   /** The session, or null. */
@@ -64,18 +35,15 @@ export class HoldfastStore {
     id: string,
     callback?: StoreCallback<Session | null>,
   ): Promise<Session | null | undefined> {
-    return answer(callback, async () => {
-      const text = await this.#items.use((items) => items.get(this.#keys.itemKeyOf(id)));
-      return text === undefined ? null : recordOf<Session>(text).session;
-    });
+    return answer(callback, () => this.#sessions.get<Session>(id));
   }
 
   /** Stores a new session. */
   set(id: string, session: StoredSession, callback?: StoreCallback): Promise<void> {
     return answer(callback, async () => {
-      const [text, life] = [recordTextOf(id, session), lifeOf(session, this.#ttlMs)];
-      await this.#copies.save(session, () =>
-        this.#items.use((items) => items.put(this.#keys.itemKeyOf(id), text, life)),
+      const [text, life] = [recordTextOf(id, session), this.#sessions.lifeOf(session)];
+      await this.#sessions.copies.save(session, () =>
+        this.#sessions.items.use((items) => items.put(this.#sessions.keys.itemKeyOf(id), text, life)),
       );
     });
   }
@@ -87,18 +55,17 @@ export class HoldfastStore {
     session: StoredSession,
     callback?: StoreCallback,
   ): Promise<void> {
-    const replacement = { id, generation, session, ttlMs: this.#ttlMs, copies: this.#copies };
-    return answer(callback, () => replaceGeneration(this.#items, this.#keys, replacement));
+    return answer(callback, () => this.#sessions.replace(id, generation, session));
   }
 
   /** Ends a session. It need not exist. */
   destroy(id: string, callback?: StoreCallback): Promise<void> {
-    return answer(callback, () => this.#items.use((items) => items.delete(this.#keys.itemKeyOf(id))));
+    return answer(callback, () => this.#sessions.delete(id));
   }
 
   /** Waits for running calls, and closes the database if the store opened it. A process may also exit without calling it. */
   close(): Promise<void> {
-    return this.#items.close();
+    return this.#sessions.items.close();
   }
 }
 

@@ -1,11 +1,12 @@
 /* Code shared by the stores for express-session and @fastify/session. Each session is one item, which expires with its cookie. */
 import { callbackify } from "node:util";
-import { type Check, numberIn } from "@holdfast/environment/internal";
+import { checkText, numberIn, type OptionChecks } from "@holdfast/environment/internal";
 import { encodeUserJson } from "@holdfast/datasets/internal";
 import type { Transaction } from "@holdfast/database";
-import type { KeySpace } from "./key-space.ts";
-import type { OwnItems } from "./own-items.ts";
-import type { SessionCopies } from "./session-copies.ts";
+import { KeySpace } from "./key-space.ts";
+import { OwnItems } from "./own-items.ts";
+import { SessionCopies } from "./session-copies.ts";
+import { type Source, SOURCE_OPTIONS, type SourceOptions } from "./source.ts";
 
 /** A Node.js-style callback. Without one, a method returns a promise of the result. */
 export type StoreCallback<T = void> = (error: unknown, result?: T) => void;
@@ -16,11 +17,22 @@ export interface StoredSession {
   readonly cookie?: { readonly expires?: Date | string | false | null | undefined } | undefined;
 }
 
-/** The TTL of a session whose cookie has no expiry: one day. */
-export const DEFAULT_TTL_MS = 86_400_000;
+/** The options of both stores. */
+export interface SessionOptions extends SourceOptions {
+  /** Stores with different prefixes have separate sessions. Default "sess". */
+  readonly prefix?: string | undefined;
+  /** A session whose cookie has no expiry lives this long after it was last saved or touched. Default one day. */
+  readonly ttlMs?: number | undefined;
+}
 
-/** Checks a session's TTL. The maximum is a century, so that the expiry fits into a `Date`. */
-export const checkTtl: Check = numberIn(1, 100 * 365 * DEFAULT_TTL_MS);
+const DAY_MS = 86_400_000;
+
+/** The checks of {@link SessionOptions}. The longest TTL is a century, so that the expiry fits into a `Date`. */
+export const SESSION_OPTIONS: OptionChecks<SessionOptions> = {
+  ...SOURCE_OPTIONS,
+  prefix: checkText,
+  ttlMs: numberIn(1, 100 * 365 * DAY_MS),
+};
 
 /** Where @fastify/session keeps the generation of a session. */
 const METADATA = "__fastifySessionMetadata";
@@ -38,58 +50,72 @@ export function recordOf<Session>(text: string): { readonly id: string; readonly
   return JSON.parse(text) as { id: string; session: Session };
 }
 
-/** The lifetime of a session's item. */
-export function lifeOf(
-  { cookie }: StoredSession,
-  ttlMs: number,
-): { readonly expiresAtMs: number } | { readonly expiresMs: number } {
-  const endMs = cookie?.expires ? new Date(cookie.expires).getTime() : Number.NaN;
-  return Number.isNaN(endMs) ? { expiresMs: ttlMs } : { expiresAtMs: Math.max(0, endMs) };
-}
+/** The sessions of one store. */
+export class Sessions {
+  readonly items: OwnItems<string>;
+  readonly keys: KeySpace;
+  readonly copies: SessionCopies = new SessionCopies();
+  readonly #ttlMs: number;
 
-/** The arguments of `compareAndSet`: the new session, and the generation that the stored one must have. */
-export interface Replacement {
-  readonly id: string;
-  readonly generation: string;
-  readonly session: StoredSession;
-  readonly ttlMs: number;
-  readonly copies: SessionCopies;
-}
+  constructor(framework: string, options: SessionOptions & { readonly source: Source }) {
+    const { source, durability, dataset = framework, prefix = "sess", ttlMs = DAY_MS } = options;
+    this.keys = new KeySpace(prefix);
+    this.#ttlMs = ttlMs;
+    this.items = new OwnItems({
+      source,
+      dataset,
+      open: (db) => db.dataset(dataset, { encoding: "text", durability }),
+    });
+  }
 
-/**
- * `compareAndSet` of @fastify/session. Of a copy that its request has not changed, only the cookie is stored.
- *
- * @throws an Error with the code `ENOENT` if the session was destroyed or regenerated.
- */
-export async function replaceGeneration(
-  own: OwnItems<string>,
-  keys: KeySpace,
-  { id, generation, session, ttlMs, copies }: Replacement,
-): Promise<void> {
-  const [key, text, life] = [keys.itemKeyOf(id), recordTextOf(id, session), lifeOf(session, ttlMs)];
-  const copy = recordOf<Generated>(text).session;
-  const replace = async (
-    item: Transaction<string>,
-    { isChanged }: { readonly isChanged: boolean },
-  ): Promise<boolean> => {
-    const found = await item.get(key);
-    if (found === undefined) return false;
-    const stored = recordOf<Generated>(found).session;
-    if (generationOf(stored, id) !== generation) return false;
-    // A regenerated session counts as unchanged for the middleware, but must replace the stored one.
-    const isTouch = !isChanged && generationOf(copy, id) === generation;
-    item.put(
-      key,
-      isTouch ? JSON.stringify({ id, session: { ...stored, cookie: copy?.cookie } }) : text,
-      life,
+  /** The lifetime of a session's item. */
+  lifeOf({ cookie }: StoredSession): { readonly expiresAtMs: number } | { readonly expiresMs: number } {
+    const endMs = cookie?.expires ? new Date(cookie.expires).getTime() : Number.NaN;
+    return Number.isNaN(endMs) ? { expiresMs: this.#ttlMs } : { expiresAtMs: Math.max(0, endMs) };
+  }
+
+  async get<Session>(id: string): Promise<Session | null> {
+    const text = await this.items.use((items) => items.get(this.keys.itemKeyOf(id)));
+    return text === undefined ? null : recordOf<Session>(text).session;
+  }
+
+  delete(id: string): Promise<void> {
+    return this.items.use((items) => items.delete(this.keys.itemKeyOf(id)));
+  }
+
+  /**
+   * `compareAndSet` of @fastify/session. Of a copy that its request has not changed, only the cookie is stored.
+   *
+   * @throws an Error with the code `ENOENT` if the stored session is gone, or does not have this generation.
+   */
+  async replace(id: string, generation: string, session: StoredSession): Promise<void> {
+    const [key, text, life] = [this.keys.itemKeyOf(id), recordTextOf(id, session), this.lifeOf(session)];
+    const copy = recordOf<Generated>(text).session;
+    const replace = async (
+      item: Transaction<string>,
+      { isChanged }: { readonly isChanged: boolean },
+    ): Promise<boolean> => {
+      const found = await item.get(key);
+      if (found === undefined) return false;
+      const stored = recordOf<Generated>(found).session;
+      if (generationOf(stored, id) !== generation) return false;
+      // A regenerated session counts as unchanged for the middleware, but must replace the stored one.
+      const isTouch = !isChanged && generationOf(copy, id) === generation;
+      item.put(
+        key,
+        isTouch ? JSON.stringify({ id, session: { ...stored, cookie: copy?.cookie } }) : text,
+        life,
+      );
+      return true;
+    };
+    const isReplaced = await this.copies.save(session, (state) =>
+      this.items.use((items) =>
+        items.update(key, (item) => replace(item, state), { sizeBytes: text.length }),
+      ),
     );
-    return true;
-  };
-  const isReplaced = await copies.save(session, (state) =>
-    own.use((items) => items.update(key, (item) => replace(item, state), { sizeBytes: text.length })),
-  );
-  if (!isReplaced)
-    throw Object.assign(new Error("the session has ended, or was regenerated"), { code: "ENOENT" });
+    if (!isReplaced)
+      throw Object.assign(new Error("the session has ended, or was regenerated"), { code: "ENOENT" });
+  }
 }
 
 /**

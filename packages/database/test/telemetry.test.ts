@@ -161,15 +161,15 @@ test("a job does not see the AsyncLocalStorage of the request that started its w
   expect(seen).toBe("nobody");
 });
 
-test("the write of an adapter has one span, whether or not the adapter reports it", async () => {
+test("the write of an adapter has one span", async () => {
   const { spansBelow } = startSdk();
   const handle = await openLastingDataset(await newFolder(), (volume) => volume.dataset());
   onTestFinished(() => handle.close());
-  const write = (): Promise<void> => handle.batch([{ key: "a", value: "1" }], 2);
+  const write = (): Promise<void> => handle.write([{ key: "a", value: "1" }], 2);
 
-  const id = await request(() => write().then(() => handle.reportWrite("put", write)));
+  const id = await request(() => handle.reportWrite("put", write));
 
-  expect(spansBelow(id)).toMatchObject([{ name: "write main" }, { name: "put main" }]);
+  expect(spansBelow(id)).toMatchObject([{ name: "put main" }]);
 });
 
 test("the span of a query names its index, and counts what it has read", async () => {

@@ -9,11 +9,12 @@
 // No test runner fakes `scheduler.yield`.
 import { scheduler } from "node:timers/promises";
 import { type CallLine, WriteQueues } from "@holdfast/database";
+import { hasCode } from "@holdfast/environment/internal";
 import type { Bytes, Change } from "@holdfast/item-store";
 import { MemberItems, portOf } from "@holdfast/datasets/internal";
 import { EncodingRecord, type FirstWrite } from "@holdfast/values";
 import type { Connection } from "./connection.ts";
-import { hasCode, isFull, isTooLarge } from "./errors.ts";
+import { isFull, isTooLarge } from "./errors.ts";
 import { sizeOf } from "./formats.ts";
 import type { Range } from "./range.ts";
 import { SharedSnapshot } from "./shared-snapshot.ts";

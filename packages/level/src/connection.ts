@@ -1,4 +1,5 @@
 import { CallLine, LocationError, openLastingDataset } from "@holdfast/database";
+import { hasCode } from "@holdfast/environment/internal";
 import {
   type Change,
   type DatasetPort,
@@ -8,7 +9,7 @@ import {
 } from "@holdfast/item-store/internal";
 import { Dataset, portOf, withDurability } from "@holdfast/datasets/internal";
 import { Volume, type VolumePort } from "@holdfast/volume-node";
-import { hasCode, LevelLocationError } from "./errors.ts";
+import { LevelLocationError } from "./errors.ts";
 import { sizeOf } from "./formats.ts";
 import { MAIN, openDataset } from "./open-dataset.ts";
 import type { HoldfastLevelOptions } from "./options.ts";
@@ -79,7 +80,7 @@ export async function lasting(location: string, options: HoldfastLevelOptions): 
     read: (work) => handle.read((port) => work(facadeOf(port))),
     pages: (scan) => handle.pages(scan),
     write: (changes, isSync) =>
-      handle.batch(changes, sizeOf(changes), isSync ? "strict" : options.durability).catch(throwOfWrite),
+      handle.write(changes, sizeOf(changes), isSync ? "strict" : options.durability).catch(throwOfWrite),
     reportWrite: (call, work) => handle.reportWrite(call, work),
     close: () => handle.close(),
   };

@@ -3,9 +3,10 @@
  *
  * A scan of the live dataset that fails after its first page is not continued, because no other scan has its read view.
  */
+import { hasCode } from "@holdfast/environment/internal";
 import type { Bytes, Entry } from "@holdfast/item-store";
 import type { Calls } from "./calls.ts";
-import { hasCode, isFenced, throwIfAborted } from "./errors.ts";
+import { isFenced, throwIfAborted } from "./errors.ts";
 import type { Range } from "./range.ts";
 import { SharedSnapshot } from "./shared-snapshot.ts";
 import type { View } from "./views.ts";

@@ -1,4 +1,4 @@
-import { HoldfastError } from "@holdfast/environment";
+import { hasCode, HoldfastError } from "@holdfast/environment/internal";
 
 /** The database is missing, already exists, or is a LevelDB database. */
 export class LevelLocationError extends HoldfastError<
@@ -25,11 +25,6 @@ export function throwIfAborted(signal: AbortSignal | undefined): void {
   if (signal?.aborted !== true) return;
   const error = new Error("the operation was aborted", { cause: signal.reason });
   throw Object.assign(error, { name: "AbortError", code: "LEVEL_ABORTED" });
-}
-
-/** True if the error has one of these codes. */
-export function hasCode(error: unknown, ...codes: readonly string[]): boolean {
-  return Error.isError(error) && "code" in error && codes.includes(String(error.code));
 }
 
 /** True if the membership is over. */

@@ -1,8 +1,9 @@
 /*
  * Copies another Level database byte for byte, so its sublevels and encodings need not be known.
  */
+import { hasCode } from "@holdfast/environment/internal";
 import type { Change } from "@holdfast/item-store";
-import { hasCode, throwIfAborted } from "./errors.ts";
+import { throwIfAborted } from "./errors.ts";
 import { canExist, storedKey } from "./formats.ts";
 
 /** One transaction of an import. */

@@ -1,6 +1,7 @@
+import { hasCode } from "@holdfast/environment/internal";
 import type { Dataset } from "@holdfast/datasets";
 import type { Volume } from "@holdfast/volume-node";
-import { hasCode, LevelLocationError } from "./errors.ts";
+import { LevelLocationError } from "./errors.ts";
 import type { HoldfastLevelOptions } from "./options.ts";
 
 /** The dataset that every volume has. */

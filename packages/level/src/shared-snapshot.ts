@@ -1,7 +1,8 @@
 import { randomUUID } from "node:crypto";
+import { hasCode } from "@holdfast/environment/internal";
 import type { Dataset, Snapshot } from "@holdfast/datasets";
 import type { Connection } from "./connection.ts";
-import { hasCode, isFenced } from "./errors.ts";
+import { isFenced } from "./errors.ts";
 
 /** An ephemeral snapshot of the dataset, which is destroyed when its last user releases it. */
 export class SharedSnapshot {

@@ -1,4 +1,3 @@
-export type { ValueEncoding } from "@holdfast/values";
 export type { Access, AccessFence, AccessScan, VolumeCaller } from "./access/access.ts";
 export { type AdminServers, startAdminServers } from "./access/admin/admin-servers.ts";
 export * from "./access/admin/admin-socket.ts";
@@ -52,8 +51,7 @@ export { countSnapshots, LEFT_BEHIND, LEFT_BEHIND_NOTE } from "./left-behind.ts"
 export { checkListenAddress, DEFAULT_LISTEN_ADDRESS } from "./listen-address.ts";
 export { makeVolume, makeVolumeBy, type MakeVolumeOptions } from "./make-volume.ts";
 export { makerPorts } from "./maker-ports.ts";
-export type { IndependenceOptions } from "@holdfast/datasets";
-export { isCachedFolder, type OpenedVolume } from "./node-member.ts";
+export { isCachedFolder } from "./node-member.ts";
 export { noticeLog, noticeOf } from "./notices.ts";
 export { hasExtension, type NamedPath, parsePath } from "./objects/file-names.ts";
 export { hasFolder, listFiles } from "./objects/folder-listing.ts";
@@ -61,6 +59,7 @@ export { type LastingObjects, openLastingObjects } from "./objects/lasting-objec
 export { lastingStore, openStores } from "./objects/lasting-store.ts";
 export { isNotableWait } from "./objects/notable-wait.ts";
 export { openByPlan, openVolume, type OpenVolumeOptions } from "./open-volume.ts";
+export type { OpenedVolume } from "./opened-volume.ts";
 export { refuseOlderMembers } from "./opening/older-members.ts";
 export { VOLUME_OPTIONS } from "./opening/options.ts";
 export { type AutomaticRemedy, Opening, type OpeningPlan } from "./opening/plan.ts";

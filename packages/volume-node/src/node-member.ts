@@ -55,8 +55,6 @@ export interface MemberSettings extends HostOptions {
   readonly rest?: { readonly isPrivate: boolean };
 }
 
-export type { OpenedVolume };
-
 type MoreOptions = Partial<OpenMemberOptions> & Required<Pick<OpenMemberOptions, "origins">>;
 
 /** The members of this thread that have ended, until a server has taken their blocks back. */

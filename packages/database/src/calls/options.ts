@@ -3,6 +3,7 @@
  * validated there.
  */
 import { types } from "node:util";
+import type { IndependenceOptions } from "@holdfast/datasets";
 import {
   asCursor,
   type Check,
@@ -19,13 +20,8 @@ import {
   type SignalOptions,
 } from "@holdfast/environment/internal";
 import { type Durability } from "@holdfast/item-store/internal";
-import { encodingOf } from "@holdfast/values";
-import {
-  FIRST_SIZE_BYTES,
-  type IndependenceOptions,
-  type OpenVolumeOptions,
-  type ValueEncoding,
-} from "@holdfast/volume-node";
+import { encodingOf, type ValueEncoding } from "@holdfast/values";
+import { FIRST_SIZE_BYTES, type OpenVolumeOptions } from "@holdfast/volume-node";
 import type { ContinuousBackupOptions } from "../backup/backup-option.ts";
 import { type ItemStoreRange, storeRangeOf } from "../items/key-bounds.ts";
 

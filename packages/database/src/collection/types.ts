@@ -10,9 +10,9 @@ import type {
   RecordSchema,
   RecordWriter,
 } from "@holdfast/collection";
+import type { IndependenceOptions } from "@holdfast/datasets";
 import type { SignalOptions } from "@holdfast/environment";
 import type { SnapshotInfo, Watcher, WatchEvent } from "@holdfast/item-store/internal";
-import type { IndependenceOptions } from "@holdfast/volume-node";
 import type { KeyWatchOptions } from "../items/items.ts";
 import type { DurabilityOptions } from "../calls/options.ts";
 import type { Joinable } from "../transactions/transaction-types.ts";

@@ -3,7 +3,8 @@ import type { CollectionRehearsal, IndexDeclarations } from "@holdfast/collectio
 import { refusalOf } from "@holdfast/datasets/internal";
 import { outsideBodies } from "@holdfast/mistakes";
 import type { DatabaseStatus } from "@holdfast/monitoring";
-import { flushBackup, type ValueEncoding, Volume, type VolumePort } from "@holdfast/volume-node";
+import type { ValueEncoding } from "@holdfast/values";
+import { flushBackup, Volume, type VolumePort } from "@holdfast/volume-node";
 import {
   cancellable,
   checkText,
@@ -283,7 +284,7 @@ export class Database<T = unknown> extends Items<T> implements AsyncDisposable {
    */
   leader(name: string, lead: Lead, options?: LeadOptions): Promise<void>;
   leader(name: string, second?: Lead | LeadOptions, options?: LeadOptions): Promise<DatabaseLock | void> {
-    return this.#report("leader", () =>
+    return this.#report<DatabaseLock | void>("leader", () =>
       typeof second === "function"
         ? outsideBodies(() => this.#locks.lead(name, second, options))
         : this.#locks.leader(name, second),

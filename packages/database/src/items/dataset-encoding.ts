@@ -11,9 +11,10 @@ import {
   HandleEncoding,
   type RecordedEncoding,
   TOLD_TEXT,
+  type ValueEncoding,
   VALUES_PROPERTY,
 } from "@holdfast/values";
-import type { Lasting, ValueEncoding } from "@holdfast/volume-node";
+import type { Lasting } from "@holdfast/volume-node";
 import type { Scope } from "../handle/scope.ts";
 
 interface Parts {

@@ -206,7 +206,7 @@ export class PastItems<T = unknown> {
     });
   }
 
-  #report<R>(name: keyof PastItems & string, work: () => Promise<R>): Promise<R> {
+  #report<R>(name: keyof PastItems, work: () => Promise<R>): Promise<R> {
     return this.#reporter?.run(name, "other", () => settling(work)) ?? settling(work);
   }
 

@@ -1,4 +1,5 @@
 /* An object store of a database: strict options, and calls that the handle's `close` waits for. */
+import type { IndependenceOptions } from "@holdfast/datasets";
 import {
   checkBoolean,
   checkSignal,
@@ -14,7 +15,7 @@ import { OBJECT_OPTIONS } from "@holdfast/member/internal";
 import { CallChecks, isInMigration } from "@holdfast/mistakes";
 import type { ObjectStore, OpenObject } from "@holdfast/object-store";
 import { WEIGHTS } from "@holdfast/item-store/internal";
-import { type IndependenceOptions, lastingStore, openStores } from "@holdfast/volume-node";
+import { lastingStore, openStores } from "@holdfast/volume-node";
 import { CallReporter } from "../calls/call-reporter.ts";
 import { closerOf, closeWithScope, steps } from "../handle/dropped.ts";
 import { ObjectWrites } from "./object-writes.ts";

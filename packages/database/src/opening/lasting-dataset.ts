@@ -1,16 +1,7 @@
 /* The parts of `open` that `holdfast/level` uses: the folder, its growth, the exit, and rejoining. */
 import { existsSync } from "node:fs";
 import { join } from "node:path";
-import {
-  checkBoolean,
-  checkFunction,
-  checkSignal,
-  checkText,
-  Mutex,
-  objectWith,
-  type OptionChecks,
-  optionsOf,
-} from "@holdfast/environment/internal";
+import { checkFunction, checkSignal, Mutex, objectWith } from "@holdfast/environment/internal";
 import {
   type Change,
   collectionRefusal,
@@ -37,7 +28,6 @@ import { LocationError } from "./errors.ts";
 import { LastingScan } from "../items/lasting-scan.ts";
 import { openWithRoom } from "./opening-room.ts";
 import { type FoundVolume, MEMORY } from "./location.ts";
-import { checkedLater } from "../calls/options.ts";
 import { CallLine } from "../order/call-line.ts";
 import { change } from "../calls/remedies.ts";
 import { SharedVolume } from "./shared-volume.ts";
@@ -54,40 +44,6 @@ export interface LastingDatasetOptions {
   readonly onFound?: ((isNew: boolean) => void) | undefined;
 }
 
-/** A dataset that stays usable across memberships. Only calls in progress keep the process alive. */
-export interface LastingDataset {
-  /** Undefined while this process is not a member. */
-  readonly dataset: DatasetPort | undefined;
-  /** The call order that all handles of this dataset share. The methods below do not enter it; the caller must do so. */
-  readonly line: CallLine;
-  /** Runs an idempotent read, and retries it if the membership is lost. */
-  read<R>(work: (dataset: DatasetPort) => Promise<R>): Promise<R>;
-  /** A scan that continues at the same point in time under the next membership. Its values are views of caches: do not write to them. */
-  pages(options: ScanOptions): AsyncGenerator<readonly Entry[], void, void>;
-  /** Runs work that makes one write of about `sizeBytes`, after the earlier writes of this handle. The volume of a folder grows for it. It is strict by default. */
-  write<R>(
-    work: (dataset: DatasetPort) => Promise<R>,
-    sizeBytes: number,
-    durability?: Durability,
-  ): Promise<R>;
-  /**
-   * Like {@link write} with `writeChanges`, but on the fast path. The changes have no fields but `key` and
-   * `value`, and must stay unchanged.
-   */
-  batch(changes: readonly Change[], sizeBytes: number, durability?: Durability): Promise<void>;
-  /** For an adapter whose calls share commits: counts and traces one such call. From then on, `write` and `batch` are not counted themselves. */
-  reportWrite<R>(call: string, work: () => Promise<R>): Promise<R>;
-  /** Closes the handle without waiting for calls in flight. If closing fails, the handle stays open. */
-  close(): Promise<void>;
-}
-
-const OPTIONS: OptionChecks<LastingDatasetOptions> = {
-  create: checkBoolean,
-  sizeBytes: checkedLater,
-  volume: objectWith(),
-  onFound: checkFunction,
-};
-
 /**
  * For adapters that need a dataset itself, as `holdfast/level` does. Programs use `open`.
  *
@@ -98,12 +54,10 @@ const OPTIONS: OptionChecks<LastingDatasetOptions> = {
 export async function openLastingDataset(
   location: string,
   openDataset: (volume: VolumePort) => Promise<DatasetPort>,
-  given?: LastingDatasetOptions,
+  { create, sizeBytes = FIRST_SIZE_BYTES, volume = {}, onFound }: LastingDatasetOptions = {},
 ): Promise<LastingDataset> {
-  checkText("location", location);
-  checkFunction("openDataset", openDataset);
-  const { create, sizeBytes = FIRST_SIZE_BYTES, volume, onFound } = optionsOf(given, OPTIONS);
-  const { signal, onLost, ...member } = volume ?? {};
+  objectWith()("options.volume", volume);
+  const { signal, onLost, ...member } = volume;
   if (signal !== undefined) checkSignal("volume.signal", signal);
   if (onLost !== undefined) checkFunction("volume.onLost", onLost);
   // Level stored its data in a folder of this name up to 0.3. An empty database in its place would look like a loss.
@@ -117,7 +71,7 @@ export async function openLastingDataset(
   };
   const open = async (found: FoundVolume): Promise<LastingDataset> => {
     onFound?.(found.isNew);
-    const handle = new Handle(() => {
+    const handle = new LastingDataset(() => {
       const shared = SharedVolume.takeEqual(found, member);
       shared.events.on("lost", listener);
       return { shared, listener, dataset: shared.tenure.derive(openPlain) };
@@ -147,12 +101,12 @@ function relaxedOf({ shared, dataset }: Share): Lasting<DatasetPort> {
   return dataset.derive((strict) => Promise.resolve(strict.withDurability("relaxed")));
 }
 
-class Handle implements LastingDataset {
+/** A dataset that stays usable across memberships. Only calls in progress keep the process alive. */
+export class LastingDataset {
   readonly #take: () => Share;
   readonly #writing: Mutex = new Mutex();
   #share: Share;
   #identity: DatasetIdentity | undefined;
-  #sharesCommits = false;
   #closing: Promise<void> | undefined;
 
   constructor(take: () => Share) {
@@ -160,10 +114,12 @@ class Handle implements LastingDataset {
     this.#share = take();
   }
 
+  /** Undefined while this process is not a member. */
   get dataset(): DatasetPort | undefined {
     return this.#share.dataset.now?.value;
   }
 
+  /** The call order that all handles of this dataset share. The methods below do not enter it; the caller must do so. */
   get line(): CallLine {
     return new CallLine(this.#share.shared.line, this.#identity?.id);
   }
@@ -176,10 +132,12 @@ class Handle implements LastingDataset {
     );
   }
 
+  /** Runs an idempotent read, and retries it if the membership is lost. */
   read<R>(work: (dataset: DatasetPort) => Promise<R>): Promise<R> {
     return this.#reporter.run("read", "other", () => this.#share.dataset.repeat(work, undefined), true);
   }
 
+  /** A scan that continues at the same point in time under the next membership. Its values are views of caches: do not write to them. */
   pages(options: ScanOptions): AsyncGenerator<readonly Entry[], void, void> {
     const pages = scanOrRefusal(() =>
       pagesOf(new LastingScan({ dataset: this.#share.dataset }, scanOptionsOf(options))),
@@ -187,33 +145,25 @@ class Handle implements LastingDataset {
     return this.#reporter.isTraced ? this.#reporter.steps("scan", pages) : pages;
   }
 
-  write<R>(
-    work: (dataset: DatasetPort) => Promise<R>,
-    sizeBytes: number,
-    durability?: Durability,
-  ): Promise<R> {
+  /**
+   * Writes changes of about `sizeBytes`, after the earlier ones of this handle. The volume of a folder grows for them. They have no fields
+   * but `key` and `value`, and must stay unchanged.
+   */
+  write(changes: readonly Change[], sizeBytes: number, durability?: Durability): Promise<void> {
     const share = this.#share;
-    const { shared } = share;
     const dataset = durability === "relaxed" ? (share.relaxed ??= relaxedOf(share)) : share.dataset;
-    const changing = { kind: "write", growth: shared.growth, sizeBytes, signal: undefined } as const;
-    // The keys that `work` writes are unknown, so all writes are serialized.
-    const write = (): Promise<R> => this.#writing.run(() => change(dataset, work, changing));
-    return this.#sharesCommits ? write() : this.#reporter.run("write", "write", write, true);
+    const changing = { kind: "write", growth: share.shared.growth, sizeBytes, signal: undefined } as const;
+    const write = (port: DatasetPort): Promise<void> =>
+      writeByLane(port, changes, () => writeChanges(port, changes, undefined));
+    return this.#writing.run(() => change(dataset, write, changing));
   }
 
+  /** Counts and traces one call that writes. {@link write} does not, because several calls may share its commit. */
   reportWrite<R>(call: string, work: () => Promise<R>): Promise<R> {
-    this.#sharesCommits = true;
     return this.#reporter.run(call, "write", work, true);
   }
 
-  batch(changes: readonly Change[], sizeBytes: number, durability?: Durability): Promise<void> {
-    return this.write(
-      (dataset) => writeByLane(dataset, changes, () => writeChanges(dataset, changes, undefined)),
-      sizeBytes,
-      durability,
-    );
-  }
-
+  /** Closes the handle without waiting for calls in flight. If closing fails, the handle stays open. */
   close(): Promise<void> {
     return (this.#closing ??= this.release().catch((error: unknown) => {
       this.#share = this.#take();

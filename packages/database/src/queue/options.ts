@@ -17,7 +17,7 @@ import {
   wrongType,
 } from "@holdfast/environment/internal";
 import { ABORT_OPTIONS, type AbortOptions } from "@holdfast/item-store/internal";
-import { mistakeInDuration, refusalOf } from "@holdfast/datasets/internal";
+import { type IndependenceOptions, mistakeInDuration, refusalOf } from "@holdfast/datasets/internal";
 import {
   ID_LENGTH_MAX,
   JOB_STATES,
@@ -27,7 +27,6 @@ import {
   type RateLimit,
   SCHEDULE_NAME_LENGTH_MAX,
 } from "@holdfast/job-queue/internal";
-import type { IndependenceOptions } from "@holdfast/volume-node";
 import { checkedLater, DURABILITY_OPTIONS, type DurabilityOptions } from "../calls/options.ts";
 import type { Transaction } from "../transactions/transaction-types.ts";
 import { checkReplaces, type ReplacingOptions } from "../handle/replacing.ts";

@@ -3,8 +3,9 @@ import { devicePath } from "@holdfast/block-device/internal";
 import type { OpenMemberOptions } from "@holdfast/member";
 import { completeTiming } from "@holdfast/volume/internal";
 import { DEFAULT_LISTEN_ADDRESS } from "../../listen-address.ts";
-import type { MemberSettings, OpenedVolume } from "../../node-member.ts";
+import type { MemberSettings } from "../../node-member.ts";
 import type { DeputySettings } from "./messages.ts";
+import type { OpenedVolume } from "../../opened-volume.ts";
 
 /** The settings that a deputy inherits unchanged from its principal. */
 const SHARED = [
