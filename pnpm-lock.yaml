@@ -2254,6 +2254,9 @@ importers:
 
   packages/sharing:
     dependencies:
+      '@holdfast/compaction':
+        specifier: workspace:*
+        version: link:../compaction
       '@holdfast/environment':
         specifier: workspace:*
         version: link:../environment
@@ -2270,9 +2273,6 @@ importers:
         specifier: workspace:*
         version: link:../wire-format
     devDependencies:
-      '@holdfast/compaction':
-        specifier: workspace:*
-        version: link:../compaction
       '@holdfast/datasets':
         specifier: workspace:*
         version: link:../datasets

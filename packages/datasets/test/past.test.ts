@@ -8,7 +8,9 @@ import {
   DatasetPort,
   Lifetimes,
   Past,
+  OpenSegments,
   PastItems,
+  ReadCacheBudget,
   type PastPorts,
   userKey,
 } from "@holdfast/item-store/internal";
@@ -81,7 +83,7 @@ class Store {
     const past = new Past({
       lifetimes: Lifetimes.NONE,
       ports: ports as PastPorts,
-      items: PastItems.on(device, 1n),
+      items: new PastItems(new OpenSegments({ device, fsid: 1n, budget: new ReadCacheBudget() })),
       clock,
       check: () => {},
     });

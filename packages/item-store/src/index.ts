@@ -1,6 +1,8 @@
 export { OPEN_SEGMENTS_MAX, type ReadCacheLimits } from "./caching/read-cache-budget.ts";
 export { CACHE_BYTES_MIN } from "./caching/read-cache-pool.ts";
 export {
+  DatasetDestroyedError,
+  DatasetError,
   DatasetReadOnlyError,
   type DatasetStateCode,
   DatasetStateError,
@@ -18,17 +20,16 @@ export type {
   RenameDatasetOptions,
   WriteBan,
 } from "./types/datasets.ts";
-export { DatasetError } from "./errors/dataset-errors.ts";
 export type {
   Bytes,
   Change,
-  ScanOptions as DatasetScanOptions,
   Entry,
   ItemRangeOptions,
   LostItems,
+  ScanItem,
+  ScanOptions as DatasetScanOptions,
 } from "./types/items.ts";
 export type { DatasetDirectory, DatasetEditor, OpenedDataset } from "./ports/directory.ts";
-export { DatasetDestroyedError } from "./errors/dataset-errors.ts";
 export {
   CommitQueueFullError,
   ConflictError,
@@ -68,7 +69,6 @@ export { MEMTABLE_BYTES_MAX } from "./flushing/memtables.ts";
 export { CallMeter, type EndedCall } from "./metering/call-meter.ts";
 export { CALL_KINDS, type CallKind, type Durations, type Tally } from "./metering/tally.ts";
 export { SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX } from "./reading/page.ts";
-export type { ScanItem } from "./types/items.ts";
 export { SnapshotError, type SnapshotErrorCode } from "./errors/past-errors.ts";
 export { PastItems } from "./past/past-items.ts";
 export type { PastWalk } from "./past/estimate.ts";
@@ -89,7 +89,6 @@ export type {
   ItemStoreLease,
   ItemStoreLockHold,
   ItemStoreLocks,
-  ItemStoreManifestView,
   ItemStorePool,
   ItemStoreServer,
   ItemStoreSpace,
@@ -133,9 +132,14 @@ export {
 export { datasetRange, userKey, userKeyBytes } from "./keys/user-key.ts";
 export { CounterError } from "./transactions/counter-steps.ts";
 export { WatchExpiredError, type WatchExpiry } from "./errors/watch-errors.ts";
-export type { PlacedRow } from "./types/watch.ts";
-export type { LogSpan } from "./types/watch.ts";
+export type {
+  AbortOptions,
+  LogPosition,
+  LogSpan,
+  PlacedRow,
+  Watcher,
+  WatchEvent,
+  WatchOptions,
+} from "./types/watch.ts";
 export type { LogAnswer, LogProblem, WatchPorts } from "./ports/watch-ports.ts";
-export type { LogPosition } from "./types/watch.ts";
-export type { AbortOptions, Watcher, WatchEvent, WatchOptions } from "./types/watch.ts";
 export { type SegmentTarget, TABLE_SEGMENTS_MAX, writeSegments } from "./flushing/write-segments.ts";

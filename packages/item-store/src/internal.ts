@@ -7,7 +7,7 @@ export { COMMIT_QUEUE_BYTES_MAX, GROUP_BYTES_MAX, GroupCommit } from "./writing/
 export * from "./types/operation.ts";
 export { ItemsAtRest, type ItemsAtRestOptions } from "./store/items-at-rest.ts";
 export { ARENA_CHUNK_BYTES } from "./memtable/arena.ts";
-export { LONG_VALUE_BYTES_MAX } from "@holdfast/segment/internal";
+export { LONG_VALUE_BYTES_MAX, onBorrowing } from "@holdfast/segment/internal";
 export { checkStoredLength, takesLongValues } from "./keys/value-limit.ts";
 export { bytesOfName, keyName, rangeName, rangeNames } from "./keys/key-names.ts";
 export { ItemTable, type ReadViewTable, ROW_BYTES } from "./memtable/item-table.ts";
@@ -21,26 +21,27 @@ export { storedValueOf, userValueOf } from "./lifetimes/stored-value.ts";
 export type * from "./types/lifetimes.ts";
 export * from "./transactions/counter-steps.ts";
 export * from "./handles/ranges.ts";
-export { onBorrowing } from "@holdfast/segment/internal";
 export { MEMTABLE_BYTES_MAX, Memtables, type WriteBudget } from "./flushing/memtables.ts";
 export { HEAP_ARRAY_BYTES_MAX, SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX } from "./reading/page.ts";
-export type { ItemRangeOptions, LostItems, ScanItem } from "./types/items.ts";
+export type {
+  Bytes,
+  Change,
+  Entry,
+  ItemRangeOptions,
+  LostItems,
+  ScanItem,
+  ScanOptions as DatasetScanOptions,
+} from "./types/items.ts";
 export * from "./past/arguments.ts";
 export * from "./errors/past-errors.ts";
-export { Past } from "./past/past.ts";
+export { Past, pastOf } from "./past/past.ts";
 export * from "./past/past-items.ts";
 export type * from "./past/estimate.ts";
 export type * from "./ports/past-ports.ts";
 export type * from "./types/past.ts";
 export type * from "./ports/item-store-ports.ts";
 export * from "./caching/read-cache.ts";
-export {
-  isUnreadableJournal,
-  type JournalReplay,
-  type ReplayedJournal,
-  replayJournal,
-  verifyJournal,
-} from "./journal/replay.ts";
+export * from "./journal/replay.ts";
 export { isEntryWritten } from "./journal/next-entries.ts";
 export type { JournalEnd, Receipt } from "./ports/receipt.ts";
 export type { Scan, ScanOptions } from "./scans/scan.ts";
@@ -54,7 +55,7 @@ export * from "./ports/outcome-slots.ts";
 export * from "./caching/read-cache-budget.ts";
 export { CACHE_BYTES_MIN, ReadCachePool } from "./caching/read-cache-pool.ts";
 export * from "./flushing/shortage.ts";
-export { TableCursor, type TableRows } from "./memtable/table-cursor.ts";
+export { TableCursor } from "./memtable/table-cursor.ts";
 export * from "./transactions/transaction.ts";
 export * from "./keys/user-key.ts";
 export { type SegmentTarget, TABLE_SEGMENTS_MAX, writeSegments } from "./flushing/write-segments.ts";
@@ -70,7 +71,6 @@ export * from "./errors/dataset-errors.ts";
 export { datasetOfGate, datasetOfItemLock, gateLockOf, itemLockOf } from "./keys/dataset-locks.ts";
 export type * from "./ports/directory.ts";
 export type * from "./handles/items-port.ts";
-export { pastOf } from "./past/past.ts";
 export { watchDataset } from "./watch/watch-dataset.ts";
 export { itemsOf, ownEntryOf, type Pages, pagesOf, type ScanWays } from "./scans/scan-steps.ts";
 export { isWaiting, type ScanAttempt, ShortPass, type ShortScan } from "./scans/short-scan.ts";
@@ -78,20 +78,9 @@ export { type Row, type RowCursor, VisitedRows } from "./scans/visited-rows.ts";
 export * from "./handles/dataset-port.ts";
 export { runAttempts, TransactionAttempt, TransactionPort } from "./handles/transaction-port.ts";
 export { checkTextOrBytes, planOf, scanOptionsOf, type ScanPlan } from "./handles/scan-options.ts";
-export type { Bytes, Change, Entry, ScanOptions as DatasetScanOptions } from "./types/items.ts";
 export type * from "./types/datasets.ts";
 export * from "./keys/dataset-names.ts";
-export {
-  areSnapshotsAllowed,
-  BOOKMARKS_MAX,
-  HOLDS_MAX,
-  isCopySnapshot,
-  isTemporarySnapshot,
-  SNAPSHOT_DATASETS_MAX,
-  SNAPSHOTS_MAX,
-  TEMPORARY_SNAPSHOTS_MAX,
-  temporarySnapshotName,
-} from "./keys/snapshot-limits.ts";
+export * from "./keys/snapshot-limits.ts";
 export type * from "./types/restoring.ts";
 export { CallMeter, type EndedCall } from "./metering/call-meter.ts";
 export * from "./metering/tally.ts";
@@ -102,33 +91,13 @@ export { type JournalGap, type SalvagedJournal, salvageJournal } from "./damage/
 export * from "./ports/procedure.ts";
 export { type Waker, Wakes } from "./handles/wakes.ts";
 export * from "./ports/lane-frames.ts";
-export type { Counted } from "./transactions/counter-steps.ts";
-export {
-  buildKeysOf,
-  checkKeepable,
-  COLLECTION_DEFINITIONS,
-  COLLECTION_EDITION,
-  COLLECTION_MIGRATING,
-  COLLECTION_MIGRATIONS,
-  COLLECTION_NOTES_MARK,
-  COLLECTION_PROPERTIES,
-  COLLECTION_RECORDS,
-  collectionRefusal,
-  isCollection,
-  namesMark,
-  PLAIN_PROPERTIES,
-} from "./keys/collection-mark.ts";
+export * from "./keys/collection-mark.ts";
 export { ENCODING_PROPERTY, isValuesMark, VALUES_PROPERTY } from "./keys/values-mark.ts";
+export { WatcherAround } from "./watch/watcher-around.ts";
 export { DecodedWatcher } from "./watch/decoded-watcher.ts";
 export { sparedBlocksMax, SparedSegments } from "./scans/spared-segments.ts";
 export { beginningAgain } from "./scans/begin-again.ts";
-export {
-  AttemptWeight,
-  type PendingCalls,
-  pendingCalls,
-  WEIGHT_BYTES,
-  WEIGHTS,
-} from "./metering/pending-calls.ts";
+export * from "./metering/pending-calls.ts";
 export { encodeChanges, farTooLarge, leastWriteBytes, WriteSize } from "./writing/write-size.ts";
 export { ManifestRefresh } from "./flushing/manifest-refresh.ts";
 export { MergePace } from "./flushing/merge-pace.ts";

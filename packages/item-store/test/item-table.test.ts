@@ -31,8 +31,8 @@ test("a table is a sorted map: it finds the newest version and walks each key on
       });
       const expected = [...model.values()].sort(([a], [b]) => (a < b ? -1 : 1));
 
-      expect(list(table.cursor(WHOLE, false))).toEqual(expected);
-      expect(list(table.cursor(WHOLE, true))).toEqual(expected.toReversed());
+      expect(list(table.snapshot()(WHOLE, false))).toEqual(expected);
+      expect(list(table.snapshot()(WHOLE, true))).toEqual(expected.toReversed());
       expect(list(table.wholeCursor(WHOLE))).toEqual(expected);
       for (const { name } of writes)
         expect(table.valueAt(table.find(key(name)))).toEqual(model.get(key(name).toHex())?.[2]);
@@ -48,7 +48,7 @@ test("a range of a table has its ends and nothing beyond", () => {
 
   const range = { start: key("b"), end: key("c") };
 
-  expect(list(table.cursor(range, false)).map(([name]) => name)).toEqual([
+  expect(list(table.snapshot()(range, false)).map(([name]) => name)).toEqual([
     key("b").toHex(),
     key("c").toHex(),
   ]);
@@ -58,7 +58,7 @@ test("a range of a table has its ends and nothing beyond", () => {
 test("a cursor is a snapshot: what is written after it was made does not show", () => {
   const table = new ItemTable();
   table.put(key("a"), 1n, Uint8Array.of(1));
-  const cursor = table.cursor(WHOLE, false);
+  const cursor = table.snapshot()(WHOLE, false);
 
   for (let index = 0; index < 100; index += 1) table.put(key(`b${index}`), 2n, Uint8Array.of(2));
   table.put(key("a"), 2n, Uint8Array.of(9));

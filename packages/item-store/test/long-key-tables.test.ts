@@ -62,8 +62,8 @@ test.each([
     const expected = keys.map((key) => model.get(hex(key)));
     const inner = { start: keys[3] ?? FIRST_KEY, end: keys[30] ?? FIRST_KEY };
 
-    expect(list(table.cursor(inner, false))).toEqual(expected.slice(3, 31));
-    expect(list(table.cursor(inner, true))).toEqual(expected.slice(3, 31).toReversed());
+    expect(list(table.snapshot()(inner, false))).toEqual(expected.slice(3, 31));
+    expect(list(table.snapshot()(inner, true))).toEqual(expected.slice(3, 31).toReversed());
     expect(list(table.wholeCursor(WHOLE))).toEqual(expected);
     expect(keys.map((key) => hex(table.keyAt(table.find(key))))).toEqual(keys.map(hex));
     expect(table.find(withTail([...shared, 9]))).toBe(-1);

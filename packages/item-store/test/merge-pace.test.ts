@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { MergePace } from "../src/flushing/merge-pace.ts";
-import type { ItemStoreManifestView } from "../src/ports/item-store-ports.ts";
+import type { ManifestView } from "@holdfast/compaction";
 import { WaitingClock } from "@holdfast/memory-ports";
 
 /** A member that learns the size of level 0 only when it asks the server. */
@@ -11,7 +11,7 @@ function paceOf(sourcesAt: (nowMs: number) => number) {
     clock,
     manifest: () => ({
       version: 1n,
-      view: { levelZero: { sources: { length: known.sourcesCount } } } as ItemStoreManifestView,
+      view: { levelZero: { sources: { length: known.sourcesCount } } } as ManifestView,
     }),
     refreshManifest: async () => {
       known.sourcesCount = sourcesAt(clock.now());

@@ -34,6 +34,23 @@ export interface PositionedCursor extends ItemCursor {
   readonly position: ItemPosition;
 }
 
+/** Gives a cursor the key, the seq and the value that stand at its position. */
+export abstract class CursorAtPosition {
+  abstract readonly position: ItemPosition;
+
+  get key(): Key {
+    return keyAt(this.position);
+  }
+
+  get seq(): bigint {
+    return seqAt(this.position);
+  }
+
+  get value(): Uint8Array | undefined {
+    return valueAt(this.position);
+  }
+}
+
 /** A position that points at no item yet. */
 export function noPosition(): ItemPosition {
   return {
@@ -177,25 +194,14 @@ function memoryOf(sizeBytes: number): Memory {
 }
 
 /** Gives any cursor a position by copying key and seq of each item. */
-class CopyingCursor implements PositionedCursor {
+class CopyingCursor extends CursorAtPosition implements PositionedCursor {
   readonly #held: HeldKey = new HeldKey();
   readonly position: ItemPosition = this.#held.position;
   readonly #cursor: ItemCursor;
 
   constructor(cursor: ItemCursor) {
+    super();
     this.#cursor = cursor;
-  }
-
-  get key(): Key {
-    return this.#cursor.key;
-  }
-
-  get seq(): bigint {
-    return this.#cursor.seq;
-  }
-
-  get value(): Uint8Array | undefined {
-    return this.#cursor.value;
   }
 
   async next(): Promise<boolean> {

@@ -4,17 +4,15 @@
  * The merge keeps its sources sorted by their current item and moves the one that stepped to its new place. Sources
  * are few and steps mostly small, so that is one or two comparisons an item; nothing is allocated per item.
  */
-import type { Key } from "@holdfast/wire-format";
 import {
-  type ItemCursor,
-  type PositionedCursor,
-  HeldKey,
   comparePositions,
-  keyAt,
+  CursorAtPosition,
+  HeldKey,
+  type ItemCursor,
   noPosition,
   positioned,
+  type PositionedCursor,
   seqAt,
-  valueAt,
 } from "./item-cursor.ts";
 import type { ItemPosition } from "./item-position.ts";
 
@@ -65,7 +63,7 @@ interface Source {
   position: ItemPosition;
 }
 
-class MergeCursor implements MergedCursor {
+class MergeCursor extends CursorAtPosition implements MergedCursor {
   position: ItemPosition = NOWHERE;
   readonly #isByAge: boolean;
   readonly #dropTombstones: boolean;
@@ -85,24 +83,13 @@ class MergeCursor implements MergedCursor {
   #mayRepeat = false;
 
   constructor(cursors: readonly ItemCursor[], options: MergeOptions) {
+    super();
     this.#dropTombstones = options.dropTombstones;
     this.#isByAge = options.isByAge === true;
     this.#hasDistinctKeys = options.hasDistinctKeys === true;
     this.#sign = options.isReverse === true ? -1 : 1;
     for (const cursor of cursors)
       this.#unstarted.push({ cursor: positioned(cursor), age: this.#unstarted.length, position: NOWHERE });
-  }
-
-  get key(): Key {
-    return keyAt(this.position);
-  }
-
-  get seq(): bigint {
-    return seqAt(this.position);
-  }
-
-  get value(): Uint8Array | undefined {
-    return valueAt(this.position);
   }
 
   nextSync(): boolean | undefined {
@@ -194,7 +181,7 @@ class MergeCursor implements MergedCursor {
 }
 
 /** {@link concatenateCursors} over any parts, with one function that opens them. */
-export class ConcatenatedCursor<Part> implements PositionedCursor {
+export class ConcatenatedCursor<Part> extends CursorAtPosition implements PositionedCursor {
   position: ItemPosition = NOWHERE;
   readonly #parts: Iterator<Part>;
   readonly #open: (part: Part) => ReturnType<OpenCursor>;
@@ -204,21 +191,10 @@ export class ConcatenatedCursor<Part> implements PositionedCursor {
   #opening: Promise<ItemCursor> | undefined;
 
   constructor(parts: Iterable<Part>, open: (part: Part) => ReturnType<OpenCursor>) {
+    super();
     this.#parts = parts[Symbol.iterator]();
     this.#open = open;
     this.#upcoming = this.#parts.next();
-  }
-
-  get key(): Key {
-    return keyAt(this.position);
-  }
-
-  get seq(): bigint {
-    return seqAt(this.position);
-  }
-
-  get value(): Uint8Array | undefined {
-    return valueAt(this.position);
   }
 
   nextSync(): boolean | undefined {

@@ -3,8 +3,8 @@
  *
  * The range is turned into rows once per data block, so a step inside a block compares nothing.
  */
-import type { Key, KeyRange } from "@holdfast/wire-format";
-import { type PositionedCursor, keyAt, noPosition, seqAt, valueAt } from "./item-cursor.ts";
+import type { KeyRange } from "@holdfast/wire-format";
+import { CursorAtPosition, noPosition, type PositionedCursor } from "./item-cursor.ts";
 import type { ItemPosition } from "./item-position.ts";
 import type { DataBlock } from "./data-block.ts";
 import { KeyProbe } from "./key-probe.ts";
@@ -28,7 +28,7 @@ export interface BlockWalk {
 }
 
 /** A cursor over the items of one segment within a range of keys. */
-export class SegmentCursor implements PositionedCursor {
+export class SegmentCursor extends CursorAtPosition implements PositionedCursor {
   readonly position: ItemPosition = noPosition();
   readonly #source: BlockSource;
   readonly #range: KeyRange;
@@ -44,6 +44,7 @@ export class SegmentCursor implements PositionedCursor {
   #left = 0;
 
   constructor(index: SegmentIndex, source: BlockSource, { range, isReverse = false, pass }: BlockWalk) {
+    super();
     this.#source = source;
     this.#isReverse = isReverse;
     this.#range = range;
@@ -51,18 +52,6 @@ export class SegmentCursor implements PositionedCursor {
     this.#lowest = Math.max(0, index.blockOf(PROBE.setBound(range.start)));
     this.#highest = index.blockOf(PROBE.setBound(range.end));
     this.#nextBlock = isReverse ? this.#highest : this.#lowest;
-  }
-
-  get key(): Key {
-    return keyAt(this.position);
-  }
-
-  get seq(): bigint {
-    return seqAt(this.position);
-  }
-
-  get value(): Uint8Array | undefined {
-    return valueAt(this.position);
   }
 
   nextSync(): boolean | undefined {

@@ -160,7 +160,7 @@ test("on a full volume a shipped transaction that counts as a deletion is commit
   rig.guest.pledgedBlocks = 0;
 
   await rig.guest.store.transaction(async (transaction) => {
-    transaction.useReserve?.();
+    transaction.useReserve();
     transaction.put(key("k"), text("v"));
   });
 

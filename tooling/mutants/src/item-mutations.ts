@@ -11,7 +11,7 @@ export const ITEM_MUTATIONS: readonly Mutation[] = [
     edits: [
       {
         file: "packages/item-store/src/memtable/table-cursor.ts",
-        text: "(this.#table.compareTails?.(a, b) ?? 0)",
+        text: "this.#table.compareTails(a, b)",
         replacement: "0",
       },
     ],

@@ -383,7 +383,7 @@ describe("segment", async () => {
     segment,
     calls,
     `
-    BlockCache KeyProbe Salvage SegmentWriter isBadRead compareKeysAt ConcatenatedCursor concatenateCursors copyKeyAt keyAt mergeCursors
+    BlockCache CursorAtPosition KeyProbe Salvage SegmentWriter isBadRead compareKeysAt ConcatenatedCursor concatenateCursors copyKeyAt keyAt mergeCursors
     noPosition positioned seqAt valueAt comparePositions compareTailsAt hasLifetime lifetimeAt readLifetime withLifetime cutsOf leastSegmentBlocks seqOfCuts
     RowBuffer cutAt setCutsAt sinceAt HeldKey copyWords blocksFor hasLifetimeAt earliestEndMs
     isUnreadable readAroundBadBlocks borrowBuffer onBorrowing returnBuffer
@@ -460,7 +460,7 @@ describe("item-store", async () => {
     checkStep incrementTogether callProcedure mayWrite textReadsOf
     plausibleKeysOf openEntry cutsOfEntry keysOfRun runOf familyNameOf familyOf isPermanent shippedBytes isShippable isFolderBatch
     Shortage hullOf keyName hasUserKeyAt userKeyAt userKeyLength
-    isCopySnapshot isUnreadableJournal DecodedWatcher isCollection takeReadView
+    isCopySnapshot isUnreadableJournal DecodedWatcher WatcherAround PendingCalls cutOffIn putNewest isCollection takeReadView
     beginningAgain missingValueIn buildKeysOf checkKeepable isValuesMark
     DatasetPort copyOf pastOf watchDataset writeChanges collectionRefusal namesMark sparedBlocksMax
     DatasetExistence PortReads TransactionAttempt VisitedRows apply cancelled checkMarkKept checkTextOrBytes

@@ -181,7 +181,7 @@ export class ItemLedger {
       const grownBytes = await work(view);
       await view.room.correct(grownBytes);
       // Like a deletion, a change that frees room may commit on a full database.
-      if (grownBytes < 0) inner.useReserve?.();
+      if (grownBytes < 0) inner.useReserve();
       return -grownBytes;
     };
     return transactWithin(this.parts.rows, body, { signal });

@@ -123,8 +123,8 @@ export function transactWithin<R>(
       async (attempt) => {
         const { inner } = attempt;
         if (isOfProgram && inner.weight !== undefined) inner.weight.isOfProgram = true;
-        if (keepsEachWrite) inner.keepEachWrite?.();
-        if (outer !== undefined) inner.goAlone?.(outer.attempt?.reservations?.());
+        if (keepsEachWrite) inner.keepEachWrite();
+        if (outer !== undefined) inner.goAlone(outer.attempt?.reservations());
         const run = new RunOfBody({ attempt, bound: { value, membership }, home, trace });
         const runBody = (): Promise<R> => run.later.behind(() => body(run.within, attempt));
         let result: R;
@@ -140,7 +140,7 @@ export function transactWithin<R>(
         if (run.tally !== undefined) {
           // A transaction that only deletes may use the volume's reserve of space. It must succeed on a full volume,
           // although it also writes the usage counters of the dataset's size limit.
-          if (!run.hasPut) inner.useReserve?.();
+          if (!run.hasPut) inner.useReserve();
           await run.tally.count((shards ??= new TallyShards(outer === undefined ? "same" : "other")));
         }
         return result;

@@ -107,7 +107,7 @@ function procedureItemsOf(attempt: TransactionAttempt, port: DatasetPort): Proce
   const text = codecOf<string>("text");
   return {
     nowMs: port.lifetimes.nowMs,
-    useReserve: () => attempt.inner.useReserve?.(),
+    useReserve: () => attempt.inner.useReserve(),
     getMany: async (keys) => decodeValues(text, keys, await part.getMany(keys, undefined)),
     scan: (range) => part.page(scanOptionsOf(range), (entry) => decodeEntry(text, entry)),
     put: (key, value, expiresMs) => part.put(key, encodeWith(text, value), putOptionsOf({ expiresMs })),

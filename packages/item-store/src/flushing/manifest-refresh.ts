@@ -63,8 +63,7 @@ export class ManifestRefresh {
     const { clock } = this.#ports;
     this.#cancel?.();
     this.#cancel = undefined;
-    if (this.#hasEnded || pauseMs > PAUSE_MS_MAX || this.#ports.manifest().view.hasWorkedOff?.() !== true)
-      return;
+    if (this.#hasEnded || pauseMs > PAUSE_MS_MAX || !this.#ports.manifest().view.hasWorkedOff()) return;
     this.#cancel = clock.at(clock.now() + pauseMs, () => this.#look(2 * pauseMs));
   }
 }

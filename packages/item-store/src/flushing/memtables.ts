@@ -107,7 +107,6 @@ export interface EntrySize {
 interface Frozen {
   readonly table: ItemTable;
   readonly space: CountedSpace;
-  readonly epoch: bigint;
   readonly recorded: Promise<void>;
 }
 
@@ -536,7 +535,7 @@ export class Memtables {
     journal.rotate();
     const space = new CountedSpace(this.#options.ports.space);
     const recorded = this.#record(table, epoch, space);
-    this.#frozen = { table, space, epoch, recorded };
+    this.#frozen = { table, space, recorded };
     // The flush may have no waiter, so its failure is reported through the store.
     recorded.catch((error: unknown) => this.#options.failed(error));
   }

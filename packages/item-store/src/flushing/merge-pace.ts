@@ -49,6 +49,6 @@ export class MergePace {
       this.#polledMs = ports.clock.now();
       await cancellable(ports.refreshManifest(), signal, "the wait");
     }
-    return (ports.manifest().view.levelZero?.sources.length ?? 0) >= SOURCES_MAX;
+    return ports.manifest().view.levelZero.sources.length >= SOURCES_MAX;
   }
 }

@@ -7,7 +7,7 @@ import type { Lookup } from "../caching/read-cache.ts";
 import type { DatasetKeys } from "../keys/user-key.ts";
 import type { Lifetimes } from "../lifetimes/lifetimes.ts";
 import type { DatasetDirectory } from "../ports/directory.ts";
-import type { ItemStoreManifestView } from "../ports/item-store-ports.ts";
+import type { ManifestView } from "@holdfast/compaction";
 import type { LaneCall, LaneVerdict } from "../ports/lane-frames.ts";
 import type { ProcedureCall } from "../ports/served-messages.ts";
 import type { Wakes } from "./wakes.ts";
@@ -35,7 +35,7 @@ export interface ReadOnlyItemStore extends StoreCalls {
   /** Finds the volume's datasets by name. The store of a snapshot has no directory. */
   readonly directory?: DatasetDirectory | undefined;
   /** The one manifest that a volume at rest reads. */
-  readonly fixedManifest?: { readonly version: bigint; readonly view: ItemStoreManifestView };
+  readonly fixedManifest?: { readonly version: bigint; readonly view: ManifestView };
 }
 
 /** The store of a member. */
@@ -64,7 +64,7 @@ export interface LiveItemStore extends StoreCalls {
   takeReadView(range: KeyRange, signal: AbortSignal | undefined): Promise<ReadViewReader>;
   holdCaches(): Cancel;
   awaitMerges(signal: AbortSignal | undefined): Promise<void>;
-  spare(manifest: { readonly view: ItemStoreManifestView }, range: KeyRange): Promise<Cancel>;
+  spare(manifest: { readonly view: ManifestView }, range: KeyRange): Promise<Cancel>;
 
   copyOf(operations: readonly Operation[]): readonly Operation[];
   settled(): Promise<void>;

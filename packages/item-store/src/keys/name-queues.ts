@@ -19,10 +19,6 @@ export interface QueuePlace<T> {
 export class NameQueues<T> {
   readonly #last: Map<string, QueuePlace<T>> = new Map();
 
-  get isEmpty(): boolean {
-    return this.#last.size === 0;
-  }
-
   /** True if the queue of this name has an entry. */
   has(name: string): boolean {
     return this.#last.has(name);

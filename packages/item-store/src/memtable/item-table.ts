@@ -3,7 +3,7 @@
  *
  * Rows are stored in typed arrays, values in an arena of chunks, both only ever appended to: writing a key again makes
  * a new row and the old one is unchanged. That makes a snapshot of the table one number (its row count) and keeps
- * views valid: those of `read`, `cursor` and `snapshot` for ever, and the others until `release`. An open-addressing hash (linear probing, at most half full) finds the newest row of a
+ * views valid: those of `read` and `snapshot` for ever, and the others until `release`. An open-addressing hash (linear probing, at most half full) finds the newest row of a
  * key. About 60 bytes per row beside the value; nothing is allocated per item except when an array grows.
  *
  * A row holds the head of its key. A long key is also stored in full in the arena, directly before its value.
@@ -273,14 +273,9 @@ export class ItemTable {
   }
 
   /**
-   * A cursor over the items of `range` as they are now: later writes do not show in it. Costs the sorting of the
-   * rows that were written since the last cursor.
+   * Returns a function that creates cursors over the items as they are now, even when it is called later. It sorts the
+   * rows that were written since the last call.
    */
-  cursor(range: KeyRange, isReverse: boolean): TableCursor {
-    return this.snapshot()(range, isReverse);
-  }
-
-  /** Returns a function that creates cursors over the items as they are now, even when it is called later. */
   snapshot(): (range: KeyRange, isReverse: boolean) => TableCursor {
     this.#isShared = true;
     const [runs, rows] = [this.#order.runs(this, this.rowCount), this.#rowsView];
@@ -288,7 +283,7 @@ export class ItemTable {
   }
 
   /**
-   * Like {@link cursor}, but for a flush: it reads the whole table, or one of its {@link layers}, as a single sorted
+   * A cursor for a flush: it reads the whole table, or one of its {@link layers}, as a single sorted
    * run.
    */
   wholeCursor(range: KeyRange, layer?: Layer): TableCursor {

@@ -5,6 +5,7 @@
  * key per run. Everything it looks at never changes, so a cursor is a snapshot.
  */
 import {
+  CursorAtPosition,
   type ItemPosition,
   type PositionedCursor,
   compareKeysAt,
@@ -17,11 +18,9 @@ import { ROW_STRIDE_BYTES } from "./row-order.ts";
 /** The methods of a table that a cursor uses. */
 export interface TableRows {
   keyAt(row: number): Key;
-  seqAt(row: number): bigint;
-  valueAt(row: number): Uint8Array | undefined;
   locate(row: number, position: ItemPosition): void;
-  /** Order of two rows whose heads are equal. A table without long keys leaves it out. */
-  compareTails?(a: number, b: number): number;
+  /** Order of two rows whose heads are equal. */
+  compareTails(a: number, b: number): number;
 }
 
 /** Scratch probes for the bounds of the range. They are used only while a cursor is constructed. */
@@ -29,7 +28,7 @@ const START = new KeyProbe();
 const END = new KeyProbe();
 
 /** The items of a key range of one table, as they were when the cursor was made. */
-export class TableCursor implements PositionedCursor {
+export class TableCursor extends CursorAtPosition implements PositionedCursor {
   /** The position of the current item. */
   readonly position: ItemPosition = noPosition();
   readonly #table: TableRows;
@@ -48,6 +47,7 @@ export class TableCursor implements PositionedCursor {
     range: KeyRange,
     isReverse: boolean,
   ) {
+    super();
     this.#table = table;
     this.#rows = rows;
     this.#runs = runs;
@@ -63,21 +63,6 @@ export class TableCursor implements PositionedCursor {
       this.#places.push(isReverse ? end - 1 : first);
       this.#stops.push(isReverse ? first - 1 : end);
     }
-  }
-
-  /** Key of the present item, as a view that stays valid. */
-  get key(): Key {
-    return this.#table.keyAt(this.#row);
-  }
-
-  /** The `seq` of the current item. */
-  get seq(): bigint {
-    return this.#table.seqAt(this.#row);
-  }
-
-  /** The value of the current item, as a view that stays valid; undefined for a tombstone. */
-  get value(): Uint8Array | undefined {
-    return this.#table.valueAt(this.#row);
   }
 
   /** Moves to the next item. Returns false if there is none. */
@@ -144,7 +129,7 @@ export class TableCursor implements PositionedCursor {
 
   #compareKeys(a: number, b: number): number {
     const order = compareKeysAt(this.#rows, a * ROW_STRIDE_BYTES, this.#rows, b * ROW_STRIDE_BYTES, 0);
-    return order === 0 ? (this.#table.compareTails?.(a, b) ?? 0) : order;
+    return order === 0 ? this.#table.compareTails(a, b) : order;
   }
 
   /** First place in `run` whose key is not below `key`, or, if `isAfter`, above it. */

@@ -8,7 +8,6 @@
  * data blocks without a cut from B to below C are not read (V12).
  */
 import { ASIDE_LEVEL, type ManifestView } from "@holdfast/compaction/internal";
-import { type BlockDevice, objectWith } from "@holdfast/environment/internal";
 import {
   concatenateCursors,
   cutsOf,
@@ -21,9 +20,9 @@ import {
   type SegmentRef,
 } from "@holdfast/segment/internal";
 import type { Key, KeyRange } from "@holdfast/wire-format";
-import { ReadCacheBudget } from "../caching/read-cache-budget.ts";
 import type { DamagedSegments, Witness } from "../damage/damaged-segments.ts";
-import { OpenSegments } from "../reading/open-segments.ts";
+import type { OpenSegments } from "../reading/open-segments.ts";
+import { sourcesBefore } from "../reading/segment-lookup.ts";
 import { estimateRuns, type PastWalk } from "./estimate.ts";
 import type { ChangesEstimate } from "../types/past.ts";
 import { cutAt, mayHaveRowsIn, WindowCursor } from "./window-cursor.ts";
@@ -34,12 +33,6 @@ export class PastItems {
 
   constructor(readers: OpenSegments) {
     this.#readers = readers;
-  }
-
-  /** Creates a reader with its own caches. */
-  static on(device: BlockDevice, fsid: bigint): PastItems {
-    objectWith("read")("device", device);
-    return new PastItems(new OpenSegments({ device, fsid, budget: new ReadCacheBudget() }));
   }
 
   /** Returns the value of a key in the snapshot with the cut `to`. The value belongs to the caller. */
@@ -97,24 +90,17 @@ export class PastItems {
   /** A row that the snapshot sees replaces a lost live one if it comes earlier in the order of the sources (V4). */
   #passFor(ref: SegmentRef, view: ManifestView, walk: PastWalk): ReturnType<DamagedSegments["passFor"]> {
     const { range, from = 0, to, skips } = walk;
+    const sourcesIn = (gap: KeyRange): readonly SegmentRef[] =>
+      runsOf(view, { range: gap, to }).flatMap((run) => Array.from(run));
     const witnessesIn = (gap: KeyRange): readonly Witness[] => {
       if (ref.level === ASIDE_LEVEL) return [];
-      const sources = runsOf(view, { range: gap, to }).flatMap((run) => Array.from(run));
-      return sources
-        .slice(
-          0,
-          Math.max(
-            0,
-            sources.findIndex(({ id }) => id === ref.id),
-          ),
-        )
-        .map((other) => ({
-          open: () => this.#readers.readableRows(other, gap),
-          replaces: (position) => cutAt(other, position) < to,
-        }));
+      return sourcesBefore(ref, sourcesIn(gap)).map((other) => ({
+        open: () => this.#readers.readableRows(other, gap),
+        replaces: (position) => cutAt(other, position) < to,
+      }));
     };
     const olderIn = (gap: KeyRange): readonly Pick<Witness, "open">[] => {
-      const sources = runsOf(view, { range: gap, to }).flatMap((run) => Array.from(run));
+      const sources = sourcesIn(gap);
       const first = ref.level === ASIDE_LEVEL ? 0 : sources.findIndex(({ id }) => id === ref.id);
       return sources
         .filter((other, at) => at >= first && other.id !== ref.id && mayHaveRowsIn(other, { from: 0, to }))

@@ -7,19 +7,15 @@ import { ScanPace } from "../scans/scan-pace.ts";
 import type { SnapshotInfo, SnapshotOptions } from "../types/past.ts";
 import { checkSnapshotDatasets, checkSnapshotName, ownOptions, SNAPSHOT_OPTIONS } from "./arguments.ts";
 import { ChangeList } from "./change-list.ts";
-import type { PastItems } from "./past-items.ts";
 import type { PastSources } from "./reading.ts";
 import { restore } from "./restore.ts";
 import { SnapshotReads } from "./snapshot-reads.ts";
 
 /** Gives access to the snapshots, bookmarks and changes of all datasets in a store. */
 export class Past {
-  /** Reads the items of snapshots and bookmarks through the store's caches. */
-  readonly items: PastItems;
   readonly #sources: PastSources;
 
   constructor(sources: Omit<PastSources, "pace" | "destroyedCount">) {
-    this.items = sources.items;
     this.#sources = { ...sources, pace: new ScanPace(), destroyedCount: 0 };
   }
 

@@ -5,16 +5,14 @@
  * picks the greatest cut, and among equal cuts the first source (V4).
  */
 import {
+  CursorAtPosition,
   type CutWindow,
   type ItemPosition,
-  keyAt,
   noPosition,
   type PositionedCursor,
   type SegmentRef,
-  seqAt,
-  valueAt,
 } from "@holdfast/segment/internal";
-import { type Key, KEY_BYTES } from "@holdfast/wire-format/internal";
+import { KEY_BYTES } from "@holdfast/wire-format/internal";
 
 /** The offset of the cut in a row: the upper half of the seq. */
 const ROW_CUT = KEY_BYTES + 4;
@@ -31,29 +29,18 @@ export function cutAt({ cuts }: SegmentRef, { row, rowOffset }: ItemPosition): n
 }
 
 /** Leaves out the rows outside of a window. */
-export class WindowCursor implements PositionedCursor {
+export class WindowCursor extends CursorAtPosition implements PositionedCursor {
   readonly position: ItemPosition = noPosition();
   readonly #rows: PositionedCursor;
   readonly #ref: SegmentRef;
   readonly #window: CutWindow;
 
   constructor(rows: PositionedCursor, ref: SegmentRef, window: CutWindow) {
+    super();
     this.#rows = rows;
     this.#ref = ref;
     this.#window = window;
     this.position.row = new DataView(new ArrayBuffer(ROW_CUT + 4));
-  }
-
-  get key(): Key {
-    return keyAt(this.position);
-  }
-
-  get seq(): bigint {
-    return seqAt(this.position);
-  }
-
-  get value(): Uint8Array | undefined {
-    return valueAt(this.position);
   }
 
   nextSync(): boolean | undefined {

@@ -164,10 +164,6 @@ export interface ItemStorePool extends ItemStoreSpace {
   release?(keptBlocks: number): Promise<void>;
 }
 
-/** The part of a manifest that reads need: the segments that may contain a key or a range, newest first. */
-export type ItemStoreManifestView = Pick<ManifestView, "sourcesFor" | "sourcesIn"> &
-  Partial<Pick<ManifestView, "walksIn" | "has" | "hasWorkedOff" | "blocks" | "levelZero">>;
-
 /** The external services that an item store depends on. */
 export interface StorePorts {
   /** The directory of datasets. Without it, a catalog stores the names of datasets as items. */
@@ -202,7 +198,7 @@ export interface StorePorts {
   readonly lease: ItemStoreLease;
   readonly space: ItemStorePool;
   /** The newest committed manifest that this member knows. */
-  manifest(): { readonly version: bigint; readonly view: ItemStoreManifestView };
+  manifest(): { readonly version: bigint; readonly view: ManifestView };
   /** Sets the one function that is called whenever {@link manifest} has changed. Without it, caches grow to their limits. */
   onManifest?(listener: () => void): void;
   /** Fetches the newest committed manifest from the server. */

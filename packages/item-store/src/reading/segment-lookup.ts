@@ -16,7 +16,7 @@ import {
 import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { DamagedSegments, Witness } from "../damage/damaged-segments.ts";
 import type { ManifestRefresh } from "../flushing/manifest-refresh.ts";
-import type { ItemStoreManifestView } from "../ports/item-store-ports.ts";
+import type { ManifestView } from "@holdfast/compaction";
 import { type IsMerged, OpenSegments, type OpenSegmentsOptions } from "./open-segments.ts";
 import { type Lookup, UNKNOWN } from "../caching/read-cache.ts";
 
@@ -53,10 +53,10 @@ export class SegmentLookup {
   }
 
   /** Looks `key` up in `sources`, newest first, in the memory of this host; {@link UNKNOWN} if that takes a wait. */
-  tryGet(key: Key, sources: readonly SegmentRef[], take: TakeRows = WITHOUT_BLOCK): Lookup {
+  tryGet(key: Key, sources: readonly SegmentRef[]): Lookup {
     this.#probe.setChecked(key);
     for (const ref of sources) {
-      const item = this.#readers.find(ref)?.tryRead(this.#probe, take) ?? "unread";
+      const item = this.#readers.find(ref)?.tryRead(this.#probe, WITHOUT_BLOCK) ?? "unread";
       if (item === "unread") return UNKNOWN;
       if (item !== "absent") return item.value;
     }
@@ -71,7 +71,7 @@ export class SegmentLookup {
    */
   async get(
     key: Key,
-    view: ItemStoreManifestView,
+    view: ManifestView,
     memory?: MemoryRows,
     isMerged?: IsMerged,
   ): Promise<Uint8Array | undefined> {
@@ -100,8 +100,8 @@ export class SegmentLookup {
    * they are reached.
    * @param cursors - Cursors over newer rows, to which the result is appended.
    */
-  cursors(view: ItemStoreManifestView, walk: SegmentWalk, cursors: ItemCursor[] = []): readonly ItemCursor[] {
-    const runs = view.walksIn?.(walk.range, walk.isReverse) ?? runsOf(view, walk);
+  cursors(view: ManifestView, walk: SegmentWalk, cursors: ItemCursor[] = []): readonly ItemCursor[] {
+    const runs = view.walksIn(walk.range, walk.isReverse);
     const open = (ref: SegmentRef): ReturnType<OpenCursor> => this.#cursorOf(ref, view, walk);
     for (const run of runs) cursors.push(new ConcatenatedCursor(run, open));
     return cursors;
@@ -118,7 +118,7 @@ export class SegmentLookup {
     else this.#readers.close(segment);
   }
 
-  #cursorOf(ref: SegmentRef, view: ItemStoreManifestView, walk: SegmentWalk): ReturnType<OpenCursor> {
+  #cursorOf(ref: SegmentRef, view: ManifestView, walk: SegmentWalk): ReturnType<OpenCursor> {
     const { range, isReverse, isPassing, renewal } = walk;
     renewal?.walked(ref);
     let made: ReturnType<DamagedSegments["passFor"]> | undefined;
@@ -140,7 +140,7 @@ export class SegmentLookup {
    */
   #passFor(
     ref: SegmentRef,
-    view: ItemStoreManifestView,
+    view: ManifestView,
     {
       range,
       memory,
@@ -148,14 +148,7 @@ export class SegmentLookup {
     }: Pick<SegmentWalk, "range" | "memory"> & { readonly isLookup?: boolean },
   ): ReturnType<DamagedSegments["passFor"]> {
     const witnessesIn = (gap: KeyRange): readonly Witness[] => {
-      const sources = view.sourcesIn(gap);
-      const newer = sources.slice(
-        0,
-        Math.max(
-          0,
-          sources.findIndex(({ id }) => id === ref.id),
-        ),
-      );
+      const newer = sourcesBefore(ref, view.sourcesIn(gap));
       return [
         ...(memory?.(gap) ?? []).map((rows) => () => rows),
         ...newer.map((other) => () => this.#readers.readableRows(other, gap)),
@@ -165,18 +158,8 @@ export class SegmentLookup {
   }
 }
 
-/**
- * Groups the segments of a range into sorted runs: one for each segment of level 0, and one for each deeper level. Used
- * for manifest views that lack the method `walksIn`.
- */
-function runsOf(
-  view: ItemStoreManifestView,
-  { range, isReverse }: SegmentWalk,
-): readonly Iterable<SegmentRef>[] {
-  const sources = view.sourcesIn(range);
-  const levels = [...new Set(sources.map(({ level }) => level))].sort((a, b) => a - b);
-  return levels.flatMap((level) => {
-    const refs = sources.filter((ref) => ref.level === level);
-    return level === 0 ? refs.map((ref) => [ref]) : [isReverse ? refs.reverse() : refs];
-  });
+/** The segments that come before `ref` among `sources`; none if it is not among them. */
+export function sourcesBefore(ref: SegmentRef, sources: readonly SegmentRef[]): readonly SegmentRef[] {
+  const place = sources.findIndex(({ id }) => id === ref.id);
+  return place < 0 ? [] : sources.slice(0, place);
 }

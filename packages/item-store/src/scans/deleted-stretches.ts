@@ -5,12 +5,13 @@
  * A stretch is a fact about rows, which never change. So it needs no lock, and nobody has to invalidate it.
  */
 import {
+  CursorAtPosition,
   copyKeyAt,
   type ItemPosition,
   mergeCursors,
   type PositionedCursor,
 } from "@holdfast/segment/internal";
-import { compareBytes, copyRange, type Key, type KeyRange } from "@holdfast/wire-format/internal";
+import { copyRange, type Key, type KeyRange, rangeHas } from "@holdfast/wire-format/internal";
 import { rest } from "../keys/key-ranges.ts";
 import type { ItemTable } from "../memtable/item-table.ts";
 
@@ -56,7 +57,8 @@ export class DeletedStretches {
 
   #find(rows: ReadViewRows, key: Key): KeyRange | undefined {
     for (const stretch of this.#stretches) {
-      if (stretch.version !== rows.version || !has(stretch.range, key) || !isPartOf(stretch, rows)) continue;
+      if (stretch.version !== rows.version || !rangeHas(stretch.range, key) || !isPartOf(stretch, rows))
+        continue;
       if (staysEmpty(stretch, rows)) {
         stretch.tables = idsOf(rows);
         return stretch.range;
@@ -68,7 +70,9 @@ export class DeletedStretches {
 
   #note(rows: ReadViewRows, range: KeyRange | undefined): void {
     if (range === undefined) return;
-    const others = this.#stretches.filter(({ range: old }) => !has(range, old.start) || !has(range, old.end));
+    const others = this.#stretches.filter(
+      ({ range: old }) => !rangeHas(range, old.start) || !rangeHas(range, old.end),
+    );
     const stretch = { range: copyRange("range", range), version: rows.version, tables: idsOf(rows) };
     this.#stretches = [stretch, ...others].slice(0, STRETCHES_MAX);
   }
@@ -85,7 +89,7 @@ function isPartOf(stretch: Stretch, { tables }: ReadViewRows): boolean {
 function staysEmpty(stretch: Stretch, { tables }: ReadViewRows): boolean {
   for (const { table, rowCount } of tables)
     for (let row = stretch.tables.find(({ id }) => id === table.id)?.rowCount ?? 0; row < rowCount; row += 1)
-      if (table.valueAt(row) !== undefined && has(stretch.range, table.keyAt(row))) return false;
+      if (table.valueAt(row) !== undefined && rangeHas(stretch.range, table.keyAt(row))) return false;
   return true;
 }
 
@@ -93,12 +97,8 @@ function idsOf({ tables }: ReadViewRows): Stretch["tables"] {
   return tables.map(({ table, rowCount }) => ({ id: table.id, rowCount }));
 }
 
-function has({ start, end }: KeyRange, key: Key): boolean {
-  return compareBytes(start, key) <= 0 && compareBytes(key, end) <= 0;
-}
-
 /** Passes the rows of a cursor on, and reports how far they were all deletions. */
-class LeadingDeletions implements PositionedCursor {
+class LeadingDeletions extends CursorAtPosition implements PositionedCursor {
   position: ItemPosition;
   readonly #cursor: PositionedCursor;
   /** Called with a key before which there is no item, or with undefined if there is none at all. */
@@ -107,21 +107,10 @@ class LeadingDeletions implements PositionedCursor {
   #count = 0;
 
   constructor(cursor: PositionedCursor, report: (next: Key | undefined) => void) {
+    super();
     this.#cursor = cursor;
     this.#report = report;
     this.position = cursor.position;
-  }
-
-  get key(): Key {
-    return this.#cursor.key;
-  }
-
-  get seq(): bigint {
-    return this.#cursor.seq;
-  }
-
-  get value(): Uint8Array | undefined {
-    return this.#cursor.value;
   }
 
   nextSync(): boolean | undefined {

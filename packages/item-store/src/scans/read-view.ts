@@ -15,7 +15,8 @@ import type { ManifestRefresh } from "../flushing/manifest-refresh.ts";
 import type { ItemTable, ReadViewTable } from "../memtable/item-table.ts";
 import type { CommitDeadlines } from "../lifetimes/deadlines.ts";
 import type { Lifetimes } from "../lifetimes/lifetimes.ts";
-import type { ItemStoreManifestView, StorePorts } from "../ports/item-store-ports.ts";
+import type { ManifestView } from "@holdfast/compaction";
+import type { StorePorts } from "../ports/item-store-ports.ts";
 import type { Census } from "../types/lifetimes.ts";
 import type { LockRanges } from "../keys/lock-ranges.ts";
 import type { Memtables } from "../flushing/memtables.ts";
@@ -66,7 +67,7 @@ export interface ReadViewEnds {
 export class ReadView {
   readonly sources: ReadViewSources;
   readonly signal: AbortSignal | undefined;
-  readonly view: ItemStoreManifestView;
+  readonly view: ManifestView;
   readonly version: bigint;
   /**
    * The read cache's logical time (stamp) when this snapshot was captured. A snapshot of another store or of followed

@@ -6,7 +6,8 @@ import { type Cancel, cancellable, visible, warnProgrammer } from "@holdfast/env
 import type { SegmentRef } from "@holdfast/segment";
 import { compareBytes, type KeyRange, rangesOverlap } from "@holdfast/wire-format/internal";
 import { hullOf } from "../keys/key-ranges.ts";
-import type { ItemStoreManifestView, StorePorts } from "../ports/item-store-ports.ts";
+import type { ManifestView } from "@holdfast/compaction";
+import type { StorePorts } from "../ports/item-store-ports.ts";
 
 /**
  * Segments stay spared for this time after their last scan, so that scans in direct succession cost one message. It must
@@ -33,7 +34,7 @@ export interface SparedHold {
 }
 
 interface Entry {
-  readonly view: ItemStoreManifestView;
+  readonly view: ManifestView;
   readonly range: KeyRange;
   readonly refs: readonly SegmentRef[];
   isWhole: Promise<boolean>;
@@ -63,7 +64,7 @@ export class SparedSegments {
    * the reader is garbage-collected.
    */
   async hold(
-    reader: { readonly view: ItemStoreManifestView },
+    reader: { readonly view: ManifestView },
     range: KeyRange,
     signal: AbortSignal | undefined,
     line?: string,
@@ -88,7 +89,7 @@ export class SparedSegments {
     this.#cancelSweep?.();
   }
 
-  #entryFor(view: ItemStoreManifestView, wanted: KeyRange): Entry {
+  #entryFor(view: ManifestView, wanted: KeyRange): Entry {
     let range = wanted;
     for (const entry of this.#entries) {
       if (entry.view !== view || !rangesOverlap(entry.range, wanted)) continue;
@@ -113,7 +114,7 @@ export class SparedSegments {
    */
   #dropExcess(): void {
     const entries = [...this.#entries];
-    const itemBlocks = entries.reduce((most, { view }) => Math.max(most, view.blocks ?? Infinity), 0);
+    const itemBlocks = entries.reduce((most, { view }) => Math.max(most, view.blocks), 0);
     const ids = new Set<bigint>();
     let blocks = 0;
     for (const entry of entries.reverse()) {

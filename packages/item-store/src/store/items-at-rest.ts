@@ -17,7 +17,7 @@ import type { Key, KeyRange } from "@holdfast/wire-format";
 import { ReadCacheBudget } from "../caching/read-cache-budget.ts";
 import { ManifestDamagedError, ScanExpiredError } from "../errors/store-errors.ts";
 import { Lifetimes } from "../lifetimes/lifetimes.ts";
-import type { ItemStoreManifestView } from "../ports/item-store-ports.ts";
+import type { ManifestView } from "@holdfast/compaction";
 import { type Page, readPage } from "../reading/page.ts";
 import type { ScanItem } from "../types/items.ts";
 import { Past } from "../past/past.ts";
@@ -32,7 +32,7 @@ export interface ItemsAtRestOptions {
   readonly device: BlockDevice;
   readonly fsid: bigint;
   readonly clock: Clock;
-  readonly manifest: { readonly version: bigint; readonly view: ItemStoreManifestView };
+  readonly manifest: { readonly version: bigint; readonly view: ManifestView };
   /** The caches to use, which the caller closes. By default, private caches are created. */
   readonly budget?: ReadCacheBudget | undefined;
   /** Without this port, snapshots cannot be read. */
@@ -75,7 +75,8 @@ export class ItemsAtRest {
   }
 
   /** The value of a key, undefined if there is none. */
-  async get(key: Key): Promise<Uint8Array | undefined> {
+  async get(key: Key, signal?: AbortSignal): Promise<Uint8Array | undefined> {
+    checkLive(signal, "the read");
     const { view } = this.#options.manifest;
     const value = await this.#confirmed(() => this.#segments.get(key, view));
     return value && copyBytes(value);

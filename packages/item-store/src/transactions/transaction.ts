@@ -30,18 +30,18 @@ export interface LivingTransaction extends Transaction {
   /** The unexpired items of a range within one dataset, including the transaction's own writes so far. */
   scanLiving(scan: TransactionScan): TransactionCursor<ScanItem>;
   /** Lets this attempt commit on a full volume, by using the space that is reserved for deletions. */
-  useReserve?(): void;
+  useReserve(): void;
   /** Makes the writes of a request a part of the commit (D51). The request is the value. */
   enclose?(request: Operation): void;
   /** Lets watches report each write of this attempt, and not only the last one of each key. */
-  keepEachWrite?(): void;
+  keepEachWrite(): void;
   /**
    * Lets this attempt commit within the given reservations, ahead of the member's other operations, which may be
    * waiting for them.
    */
-  goAlone?(outerReservations?: readonly bigint[]): void;
+  goAlone(outerReservations?: readonly bigint[]): void;
   /** The ids of this attempt's reservation, and of those of its enclosing transactions. */
-  reservations?(): readonly bigint[];
+  reservations(): readonly bigint[];
 }
 
 /**

@@ -3,18 +3,15 @@
  * that change.
  */
 import type { Watcher, WatchEvent } from "../types/watch.ts";
+import { WatcherAround } from "./watcher-around.ts";
 
 /** Decodes the changes of another watcher. */
-export class DecodedWatcher<Event, Key = Uint8Array> implements Watcher<Event> {
-  readonly ready: Promise<string>;
-  readonly #inner: Watcher<WatchEvent<Key>>;
+export class DecodedWatcher<Event, Key = Uint8Array>
+  extends WatcherAround<WatchEvent<Key>>
+  implements Watcher<Event>
+{
   readonly #decode: (event: WatchEvent<Key>) => Event;
   readonly #settled: (() => Promise<void> | undefined) | undefined;
-  /**
-   * The position of a change that could not be decoded. It overrides that of the inner watcher, which is already at the
-   * end of the page.
-   */
-  #stoppedAt: string | undefined;
 
   /** @param settled - Resolves when a value may be decoded. Undefined if it may now. */
   constructor(
@@ -22,40 +19,22 @@ export class DecodedWatcher<Event, Key = Uint8Array> implements Watcher<Event> {
     decode: (event: WatchEvent<Key>) => Event,
     settled?: () => Promise<void> | undefined,
   ) {
-    this.ready = inner.ready;
-    this.#inner = inner;
+    super(inner);
     this.#decode = decode;
     this.#settled = settled;
   }
 
-  get position(): string | undefined {
-    return this.#stoppedAt ?? this.#inner.position;
-  }
-
-  [Symbol.asyncIterator](): this {
-    return this;
-  }
-
   async next(): Promise<IteratorResult<Event, void>> {
     const before = this.position;
-    const step = await this.#inner.next();
+    const step = await this.inner.next();
     const settling = step.done === true ? undefined : step.value.value && this.#settled?.();
     if (settling !== undefined) await this.#waitAt(before, settling);
     return step.done === true ? step : { done: false, value: this.#decode(step.value) };
   }
 
-  async return(): Promise<IteratorResult<Event, void>> {
-    await this.#inner.return();
-    return { done: true, value: undefined };
-  }
-
-  async [Symbol.asyncDispose](): Promise<void> {
-    await this.return();
-  }
-
   async *pages(): AsyncGenerator<readonly Event[], void, void> {
     let before = this.position;
-    for await (const page of this.#inner.pages()) {
+    for await (const page of this.inner.pages()) {
       const settling = page.some(({ value }) => value !== undefined) ? this.#settled?.() : undefined;
       if (settling !== undefined) await this.#waitAt(before, settling);
       before = this.position;
@@ -64,23 +43,19 @@ export class DecodedWatcher<Event, Key = Uint8Array> implements Watcher<Event> {
         for (const event of page) events.push(this.#decode(event));
       } catch (error) {
         const [last, failed] = [page[events.length - 1], page[events.length]];
-        this.#stoppedAt = last?.position;
+        this.heldAt = last?.position;
         if (last !== undefined) yield events;
-        this.#stoppedAt = failed?.position;
+        this.heldAt = failed?.position;
         throw error;
       }
       yield events;
     }
   }
 
-  close(): void {
-    this.#inner.close();
-  }
-
   /** If the wait fails, the position stays before the changes that were not reported. */
   async #waitAt(position: string | undefined, settling: Promise<void>): Promise<void> {
-    this.#stoppedAt = position ?? (await this.ready);
+    this.heldAt = position ?? (await this.ready);
     await settling;
-    this.#stoppedAt = undefined;
+    this.heldAt = undefined;
   }
 }

@@ -1,16 +1,10 @@
 /*
  * A read-only store for datasets.
  */
-import { checkLive, errorClass, type ErrorClass, type ErrorOf } from "@holdfast/environment/internal";
-import type {
-  DatasetDirectory,
-  ItemsAtRest,
-  Past,
-  ScanItem,
-  ScanOptions,
-} from "@holdfast/item-store/internal";
+import { errorClass, type ErrorClass, type ErrorOf } from "@holdfast/environment/internal";
+import { type DatasetDirectory, ItemsAtRest } from "@holdfast/item-store/internal";
 import type { DatasetStore } from "@holdfast/datasets/internal";
-import type { Key, KeyRange } from "@holdfast/wire-format";
+import type { Key } from "@holdfast/wire-format";
 
 /** A write was attempted on a volume that is open for reading only. */
 export interface ReadOnlyError extends ErrorOf<"ERR_HOLDFAST_READ_ONLY"> {}
@@ -21,24 +15,10 @@ export const ReadOnlyError: ErrorClass<ReadOnlyError> = errorClass(
 );
 
 /** Reads items, and refuses to write. */
-export class ItemStoreAtRest implements DatasetStore {
-  readonly past: Past | undefined;
-  readonly lifetimes: ItemsAtRest["lifetimes"];
-  readonly fixedManifest: ItemsAtRest["fixedManifest"];
+export class ItemStoreAtRest extends ItemsAtRest implements DatasetStore {
   directory: DatasetDirectory | undefined;
-  readonly #items: ItemsAtRest;
-
-  constructor(items: ItemsAtRest) {
-    this.#items = items;
-    this.fixedManifest = items.fixedManifest;
-    this.past = items.past;
-    this.lifetimes = items.lifetimes;
-  }
-
-  async get(key: Key, signal?: AbortSignal): Promise<Uint8Array | undefined> {
-    checkLive(signal, "the read");
-    return await this.#items.get(key);
-  }
+  readonly transact: () => Promise<never> = refuseWrite;
+  readonly transaction: () => Promise<never> = refuseWrite;
 
   async view<T>(key: Key, read: (value: Uint8Array | undefined) => T, signal?: AbortSignal): Promise<T> {
     return read(await this.get(key, signal));
@@ -47,18 +27,6 @@ export class ItemStoreAtRest implements DatasetStore {
   /** Always misses: every answer needs a check of the device. */
   tryGet(): undefined {
     return undefined;
-  }
-
-  scan(range: KeyRange, options?: ScanOptions): AsyncGenerator<readonly ScanItem[]> {
-    return this.#items.scan(range, options);
-  }
-
-  transact(): Promise<void> {
-    return Promise.reject(new ReadOnlyError());
-  }
-
-  transaction<T>(): Promise<T> {
-    return Promise.reject(new ReadOnlyError());
   }
 }
 

@@ -24,7 +24,6 @@ import {
   type DatasetInfo,
   type DatasetInfosOptions,
   type DatasetPort,
-  ItemsAtRest,
   ReadCacheBudget,
   type ReadCacheLimits,
   salvageJournal,
@@ -375,7 +374,7 @@ export class VolumeAtRest {
     const tree = new DatasetTree(new BTree(datasetsRoot, new NodeStore(device, fsid)));
     const past = pastAtRest(tree.bases, { version: manifestVersion, view }, (look) => this.#read(look));
     this.#budget ??= new ReadCacheBudget(this.#isClosed ? {} : this.#ports.cacheLimits);
-    const items = new ItemsAtRest({
+    const store = new ItemStoreAtRest({
       budget: this.#budget,
       device,
       fsid,
@@ -384,7 +383,6 @@ export class VolumeAtRest {
       past: this.#isSalvaging ? withPresent(past, () => this.#confirm()) : past,
       confirm: () => this.#confirm(),
     });
-    const store = new ItemStoreAtRest(items);
     store.directory = directoryAtRest({ hasItemCatalog, store, tree, read: (look) => this.#read(look) });
     return new Catalog(store);
   }

@@ -12,7 +12,7 @@ test("a body's write gets a slot while all others wait for its turn, so no turn 
     runAttempts(
       one.member.store,
       async (attempt) => {
-        attempt.inner.goAlone?.();
+        attempt.inner.goAlone();
         new TransactionPort(attempt, portOf(one.items)).put(key, "", {});
       },
       undefined,

@@ -72,10 +72,10 @@ export function guardedTransaction(inner: TrustingTransaction): LivingTransactio
     get: async (key) => copyOf(await inner.get(ownKey("key", key))),
     getLiving: async (key) => copyOf(await inner.getLiving(ownKey("key", key))),
     scanLiving: (scan) => inner.scanLiving({ ...scan, range: copyRange("range", scan.range) }),
-    useReserve: () => inner.useReserve?.(),
-    keepEachWrite: () => inner.keepEachWrite?.(),
-    goAlone: (outerReservations) => inner.goAlone?.(outerReservations),
-    reservations: () => inner.reservations?.() ?? [],
+    useReserve: () => inner.useReserve(),
+    keepEachWrite: () => inner.keepEachWrite(),
+    goAlone: (outerReservations) => inner.goAlone(outerReservations),
+    reservations: () => inner.reservations(),
     put(key, value, durability) {
       const own = ownKey("key", key);
       checkBytes("value", value);

@@ -136,7 +136,7 @@ export class ItemStoreParts {
       fsid,
       budget: this.budget,
       onSuspect: reportDamage,
-      isListed: (ref) => ports.manifest().view.has?.(ref) ?? true,
+      isListed: (ref) => ports.manifest().view.has(ref),
     });
     if (ports.onManifest !== undefined) {
       const fit = (): void => this.budget.fit(ports.manifest().view);

@@ -32,7 +32,6 @@ import {
   type HeldLocks,
   IdPools,
   isSmallVolume,
-  type ItemStoreManifestView,
   type LaneCall,
   type LaneVerdict,
   Lifetimes,
@@ -62,6 +61,7 @@ import {
   Wakes,
   want,
 } from "@holdfast/item-store/internal";
+import type { ManifestView } from "@holdfast/compaction";
 import { takeReadViewReader } from "../transactions/read-view-reader.ts";
 import { checkStoreOptions, guardedTransaction, ownScanOptions } from "./arguments.ts";
 import type { ItemStoreOptions } from "./item-store-options.ts";
@@ -451,7 +451,7 @@ export class ItemStore implements LiveItemStore {
    * Asks the server to postpone reusing the segments that another reader's `manifest` lists in `range`, until the
    * request is cancelled or `manifest` is garbage-collected.
    */
-  async spare(manifest: { readonly view: ItemStoreManifestView }, range: KeyRange): Promise<Cancel> {
+  async spare(manifest: { readonly view: ManifestView }, range: KeyRange): Promise<Cancel> {
     this.#check();
     return (await this.#parts.spared.hold(manifest, range, undefined)).release;
   }

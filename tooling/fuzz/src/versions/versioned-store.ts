@@ -22,7 +22,7 @@ import {
   spansOf,
 } from "@holdfast/compaction/internal";
 import { BLOCK_BYTES, type Clock, invariant } from "@holdfast/environment";
-import { PastItems } from "@holdfast/item-store";
+import { OpenSegments, PastItems, ReadCacheBudget } from "@holdfast/item-store/internal";
 import { CHUNK_BLOCKS, SegmentWriter, seqOfCuts } from "@holdfast/segment/internal";
 import { type Key, NO_BLOCK, compareBytes } from "@holdfast/wire-format/internal";
 import { ExtentDevice } from "./extent-device.ts";
@@ -49,7 +49,9 @@ export interface Row {
 /** The store. */
 export class VersionedStore {
   readonly device: ExtentDevice = new ExtentDevice();
-  readonly items: PastItems = PastItems.on(this.device, FSID);
+  readonly items: PastItems = new PastItems(
+    new OpenSegments({ device: this.device, fsid: FSID, budget: new ReadCacheBudget() }),
+  );
   readonly bases: Map<bigint, DatasetBases> = new Map();
   readonly running: CompactionJob[] = [];
   view: ManifestView = ManifestView.EMPTY;
