@@ -50,6 +50,7 @@ const ITEMS: Rows = {
 
 const VOLUME: Rows = {
   collection: after("records"),
+  collections: after({ records: {} }),
   ...rows(
     "backup check datasetInfos datasets endpoint grow locks objectStores overview repair space statfs status",
     after(),
@@ -162,7 +163,7 @@ async function faultsOf(
       continue;
     }
     const unknown = [
-      ...(method === "repair" || method === "collection" ? [] : ["dryRun"]),
+      ...(["repair", "collection", "collections"].includes(method) ? [] : ["dryRun"]),
       "olderThan",
       "onlyIf",
       ...(FINAL.test(method) ? ["comment"] : []),
@@ -246,6 +247,7 @@ test("so does each function of the package that waits, and the others refuse too
     s3Origin: after("s3://bucket"),
   };
   const withoutOptions = [
+    "is",
     "isHoldfastError",
     "makeClientKey",
     "objectReference",
