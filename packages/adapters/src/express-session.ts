@@ -14,15 +14,18 @@ import {
   recordOf,
   recordTextOf,
   SESSION_OPTIONS,
-  type SessionOptions,
   Sessions,
   type StoreCallback,
   type StoredSession,
 } from "./session-records.ts";
-import { argumentsOf, type OtherOptions, type Source } from "./source.ts";
+import { argumentsOf, type OtherOptions, type Source, type SourceOptions } from "./source.ts";
 
 /** Options of {@link HoldfastStore}. */
-export interface HoldfastStoreOptions extends SessionOptions {
+export interface HoldfastStoreOptions extends SourceOptions {
+  /** Stores with different prefixes have separate sessions. Default "sess". */
+  readonly prefix?: string | undefined;
+  /** A session whose cookie has no expiry lives this long after its last request. Default one day. */
+  readonly ttlMs?: number | undefined;
   /**
    * An unchanged session is written only if the request extends it by at least this time.
    * The default is a tenth of the session's lifetime, but at most a minute.

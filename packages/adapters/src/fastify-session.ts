@@ -3,17 +3,21 @@ import {
   answer,
   recordTextOf,
   SESSION_OPTIONS,
-  type SessionOptions,
   Sessions,
   type StoreCallback,
   type StoredSession,
 } from "./session-records.ts";
-import { argumentsOf, type OtherOptions, type Source } from "./source.ts";
+import { argumentsOf, type OtherOptions, type Source, type SourceOptions } from "./source.ts";
 
 export type { StoreCallback, StoredSession };
 
 /** Options of {@link HoldfastStore}. */
-export interface HoldfastStoreOptions extends SessionOptions {}
+export interface HoldfastStoreOptions extends SourceOptions {
+  /** Stores with different prefixes have separate sessions. Default "sess". */
+  readonly prefix?: string | undefined;
+  /** A session whose cookie has no expiry lives this long after it was last saved. Default one day. */
+  readonly ttlMs?: number | undefined;
+}
 
 /**
  * A session store that all processes share.

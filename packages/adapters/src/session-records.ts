@@ -17,11 +17,9 @@ export interface StoredSession {
   readonly cookie?: { readonly expires?: Date | string | false | null | undefined } | undefined;
 }
 
-/** The options of both stores. */
-export interface SessionOptions extends SourceOptions {
-  /** Stores with different prefixes have separate sessions. Default "sess". */
+/** The options of both stores, each of which documents them. */
+interface SessionOptions extends SourceOptions {
   readonly prefix?: string | undefined;
-  /** A session whose cookie has no expiry lives this long after it was last saved or touched. Default one day. */
   readonly ttlMs?: number | undefined;
 }
 
