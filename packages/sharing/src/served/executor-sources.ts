@@ -3,10 +3,10 @@ import type { Key, KeyRange } from "@holdfast/wire-format";
 import type { Lookup, ScanItem } from "@holdfast/item-store/internal";
 import type { Publisher } from "../following/publisher.ts";
 import type { ScanSources } from "../scans/paged-scan.ts";
-import type { RoundSources } from "./rounds.ts";
+import type { TransactionSources } from "../transactions/sources.ts";
 
 /** The dependencies of an executor. */
-export interface ExecutorSources extends RoundSources {
+export interface ExecutorSources extends TransactionSources {
   /** Looks a key up in memory, if its lock is cached and the lease is valid. */
   known(key: Key): Lookup;
   /** All rows of a range, under locks and without checking the lease. Each page is a read view of its own. */

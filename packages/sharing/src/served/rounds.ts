@@ -61,9 +61,6 @@ export interface LockedWrite extends Watcher {
   end(outcome: Verdict | { readonly error: unknown }): void;
 }
 
-/** The dependencies of {@link Rounds}. */
-export type RoundSources = TransactionSources;
-
 /** A write with its rows in a watch's log is less than this many times as large as the write alone. */
 export const LOGGED_GROWTH = 3;
 
@@ -79,13 +76,13 @@ interface Before {
 
 /** The rounds of one store. */
 export class Rounds {
-  readonly #sources: RoundSources;
+  readonly #sources: TransactionSources;
   readonly #pace: RoundPace;
   #waiting: LockedWrite[] = [];
   /** The writes of the current round. Undefined while idle, and empty while the next round collects writes. */
   #round: readonly LockedWrite[] | undefined;
 
-  constructor(sources: RoundSources, pace: RoundPace) {
+  constructor(sources: TransactionSources, pace: RoundPace) {
     this.#pace = pace;
     this.#sources = sources;
   }

@@ -92,25 +92,24 @@ export interface ItemStoreStats {
  * Arguments are copied before a call returns, and results are copies, so callers may change their arrays.
  */
 export class ItemStore implements LiveItemStore {
-  /** Tells a {@link Dataset} that this is the store of a member. */
+  /** Tells a `DatasetPort` that this is the store of a member. */
   readonly isLive = true;
-  /** Prevents writes from overlapping with the destruction of their dataset. Used by {@link Catalog}. */
+  /** Prevents writes from overlapping with the destruction of their dataset. */
   readonly gates: DatasetGates;
-  /** Ids that were reserved in advance. Used by {@link Dataset}. */
+  /** Ids that were reserved in advance. */
   readonly idPools: IdPools = new IdPools(() => this.#check());
   /** Access to snapshots and changes; undefined without `ports.past`. */
   readonly past: Past | undefined;
-  /** The directory of datasets, if the store has a server. Used by {@link Catalog}. */
+  /** The directory of datasets, if the store has a server. */
   readonly directory: StorePorts["directory"];
-  /** Evaluates item lifetimes for {@link Dataset}. The store's own calls accept and return values in their stored form. */
+  /** Evaluates item lifetimes for the port of a dataset. The store's own calls accept and return values in their stored form. */
   readonly lifetimes: Lifetimes;
   /** Deletes items whose lifetime has ended; undefined without `ports.lifetimes`. */
   readonly reaper: Reaper | undefined;
   /** Reads changes for watchers; undefined without `ports.watch`. */
   readonly logReader: LogReader | undefined;
   /**
-   * The callers of the shipped procedure that wait to be woken by a write of certain keys. It is used by
-   * {@link Dataset}.
+   * The callers of the shipped procedure that wait to be woken by a write of certain keys.
    */
   readonly wakes: Wakes;
   readonly #ports: StorePorts;
@@ -187,7 +186,7 @@ export class ItemStore implements LiveItemStore {
     }
   }
 
-  /** Like {@link view}, without a promise if the value is in memory; for {@link Dataset}, which has checked the arguments. */
+  /** Like {@link view}, without a promise if the value is in memory. The caller has checked the arguments. */
   viewSoon<T>(
     key: Key,
     read: (value: Uint8Array | undefined) => T,
@@ -203,7 +202,7 @@ export class ItemStore implements LiveItemStore {
   }
 
   /**
-   * The fast path of a get, for {@link Dataset}: looks a value up by the user's text key. The value is a view, as in
+   * The fast path of a get: looks a value up by the user's text key. The value is a view, as in
    * {@link view}. Only valid keys are found. No lock is taken, because the entries of a range are removed before its
    * lock is given away.
    *
@@ -232,7 +231,7 @@ export class ItemStore implements LiveItemStore {
     return value;
   }
 
-  /** Runs synchronous reads so that they see one moment (W29); for {@link Dataset}. Undefined if that needs a wait. */
+  /** Runs synchronous reads so that they see one moment (W29). Undefined if that needs a wait. */
   tryAtOneMoment<T>(reads: () => T): T | undefined {
     const { following } = this.#parts.follower;
     const { lease } = this.#ports;
@@ -345,13 +344,13 @@ export class ItemStore implements LiveItemStore {
     return beganMs === undefined ? written : this.#parts.meter.time("write", beganMs, written).then();
   }
 
-  /** False if no write would take the lane (the fast path to the server) now. It is called by {@link Dataset}. */
+  /** False if no write would take the lane (the fast path to the server) now. */
   get hasLane(): boolean {
     return !this.#isOver && this.#parts.lane?.isOfUse === true;
   }
 
   /**
-   * Tries to write through the lane (the fast path to the server). {@link Dataset} calls it while {@link hasLane} is
+   * Tries to write through the lane (the fast path to the server). The port of a dataset calls it while {@link hasLane} is
    * true. The result is undefined, at once or as a promise, if nothing was written.
    */
   tryLane(call: LaneCall): Promise<LaneVerdict> | undefined {
@@ -366,19 +365,19 @@ export class ItemStore implements LiveItemStore {
     return verdict;
   }
 
-  /** True if the server executes the writes of this key; for {@link Dataset}. */
+  /** True if the server executes the writes of this key. */
   isServed(key: Key): boolean {
     return !this.#isOver && this.#parts.router.shipsWrites(this.#parts.ranges.of(key));
   }
 
-  /** Asks the server to increment a counter; for {@link Dataset}. Resolves with the previous live item, or undefined if nothing was written. */
+  /** Asks the server to increment a counter. Resolves with the previous live item, or undefined if nothing was written. */
   shipIncrement(increment: Operation, signal: AbortSignal | undefined): Promise<Operation | undefined> {
     const shipped = this.#parts.router.increment(increment, this.#parts.ranges.of(increment.key), signal);
     return this.#parts.meter.time("transaction", this.#parts.meter.beginCommit(), shipped);
   }
 
   /**
-   * Asks the server to run the stored procedure that all members share. It is called by {@link Dataset}. Resolves with
+   * Asks the server to run the stored procedure that all members share. Resolves with
    * the reply, or undefined if nothing was written.
    */
   shipCall(call: ProcedureCall, signal: AbortSignal | undefined): Promise<Uint8Array | undefined> {
@@ -387,7 +386,7 @@ export class ItemStore implements LiveItemStore {
     return this.#parts.meter.time("transaction", this.#parts.meter.beginCommit(), shipped);
   }
 
-  /** The factor by which a lack of processor time slows the server down; for {@link Dataset}. */
+  /** The factor by which a lack of processor time slows the server down. */
   slowdown(): number {
     return this.#ports.server?.slowdown ?? 1;
   }
@@ -486,8 +485,8 @@ export class ItemStore implements LiveItemStore {
   }
 
   /**
-   * Like {@link scan}, but leaves out the items that users do not see, such as expired ones. It is called by
-   * {@link Dataset}, which has checked the arguments.
+   * Like {@link scan}, but leaves out the items that users do not see, such as expired ones. The caller has
+   * checked the arguments.
    */
   scanLiving(given: Omit<Scan, "isLiving">): AsyncGenerator<readonly ScanItem[]> {
     const scan = { ...given, isLiving: true };
@@ -530,15 +529,14 @@ export class ItemStore implements LiveItemStore {
     await this.#parts.memtables.flush();
   }
 
-  /** Resolves when the writes that any member has acknowledged are durable; for {@link Dataset}. @throws {@link JournalWriteError} */
+  /** Resolves when the writes that any member has acknowledged are durable. @throws {@link JournalWriteError} */
   async flushWrites(): Promise<void> {
     if (this.#isOver) await this.#refuse();
     if (this.#ports.device.isCached === true) await this.#parts.commits.flush();
   }
 
   /**
-   * True while relaxed writes may resolve before they are on the disk; false if they are as durable as strict ones. It
-   * is called by {@link Dataset}.
+   * True while relaxed writes may resolve before they are on the disk; false if they are as durable as strict ones.
    */
   mayRelax(): boolean {
     return this.#ports.mayRelax?.() ?? false;

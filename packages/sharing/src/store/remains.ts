@@ -8,13 +8,13 @@ import type { ItemStore } from "./item-store.ts";
 
 /** Deletes all items in the ranges. */
 export async function deleteRemains(
-  store: Pick<ItemStore, "scan" | "transact"> & Partial<Pick<ItemStore, "scanStepwise">>,
+  store: ItemStore,
   ranges: readonly KeyRange[],
   signal: AbortSignal,
 ): Promise<void> {
   let [batch, keyBytes] = [[] as { key: Uint8Array }[], 0];
   async function* pages(): AsyncGenerator<readonly { readonly key: Uint8Array }[]> {
-    for (const range of ranges) yield* store.scanStepwise?.(range, signal) ?? store.scan(range, { signal });
+    for (const range of ranges) yield* store.scanStepwise(range, signal);
   }
   for await (const page of pages()) {
     for (const { key } of page) {
