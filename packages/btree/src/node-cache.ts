@@ -48,9 +48,7 @@ export class NodeCache {
     this.#nodes.delete(ref.address);
     this.#nodes.set(ref.address, { ref, node });
     if (this.#nodes.size <= this.#limitNodes) return;
-    for (const oldest of this.#nodes.keys()) {
-      this.#nodes.delete(oldest);
-      return;
-    }
+    const [oldest = ref.address] = this.#nodes.keys();
+    this.#nodes.delete(oldest);
   }
 }

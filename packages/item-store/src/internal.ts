@@ -2,17 +2,17 @@
  * The entry point for the other packages of this repository. It also exports undocumented names, which any release may
  * change.
  */
+export * from "./index.ts";
 export * from "./errors/store-errors.ts";
-export { COMMIT_QUEUE_BYTES_MAX, GROUP_BYTES_MAX, GroupCommit } from "./writing/group-commit.ts";
+export { GroupCommit } from "./writing/group-commit.ts";
 export * from "./types/operation.ts";
 export { ItemsAtRest, type ItemsAtRestOptions } from "./store/items-at-rest.ts";
 export { ARENA_CHUNK_BYTES } from "./memtable/arena.ts";
 export { LONG_VALUE_BYTES_MAX, onBorrowing } from "@holdfast/segment/internal";
 export { checkStoredLength, takesLongValues } from "./keys/value-limit.ts";
 export { bytesOfName, keyName, rangeName, rangeNames } from "./keys/key-names.ts";
-export { ItemTable, type ReadViewTable, ROW_BYTES } from "./memtable/item-table.ts";
+export { type ReadViewTable, ROW_BYTES } from "./memtable/item-table.ts";
 export * from "./journal/journal.ts";
-export { JournalHalf, JournalRegion } from "./types/journal-region.ts";
 export * from "./journal/journal-format.ts";
 export { ALL_KEYS, hullOf, overlapOf, passed, rest } from "./keys/key-ranges.ts";
 export * from "./keys/lock-ranges.ts";
@@ -21,17 +21,8 @@ export { storedValueOf, userValueOf } from "./lifetimes/stored-value.ts";
 export type * from "./types/lifetimes.ts";
 export * from "./transactions/counter-steps.ts";
 export * from "./handles/ranges.ts";
-export { MEMTABLE_BYTES_MAX, Memtables, type WriteBudget } from "./flushing/memtables.ts";
-export { HEAP_ARRAY_BYTES_MAX, SCAN_PAGE_BYTES_MAX, SCAN_PAGE_ITEMS_MAX } from "./reading/page.ts";
-export type {
-  Bytes,
-  Change,
-  Entry,
-  ItemRangeOptions,
-  LostItems,
-  ScanItem,
-  ScanOptions as DatasetScanOptions,
-} from "./types/items.ts";
+export { Memtables, type WriteBudget } from "./flushing/memtables.ts";
+export { HEAP_ARRAY_BYTES_MAX } from "./reading/page.ts";
 export * from "./past/arguments.ts";
 export * from "./errors/past-errors.ts";
 export { Past, pastOf } from "./past/past.ts";
@@ -43,22 +34,17 @@ export type * from "./ports/item-store-ports.ts";
 export * from "./caching/read-cache.ts";
 export * from "./journal/replay.ts";
 export { isEntryWritten } from "./journal/next-entries.ts";
-export type { JournalEnd, Receipt } from "./ports/receipt.ts";
-export type { Scan, ScanOptions } from "./scans/scan.ts";
-export type { OperationCaller, OperationExecutor } from "./ports/executor-port.ts";
+export type { Scan } from "./scans/scan.ts";
 export * from "./ports/served-messages.ts";
 export { keysOfSpan, placeOfLock, spanLockOf } from "./ports/span-names.ts";
 export * from "./ports/follow-messages.ts";
-export type { FollowPorts } from "./ports/follow-ports.ts";
 export { partHas, partLockName, partOfLock } from "./ports/part-names.ts";
 export * from "./ports/outcome-slots.ts";
 export * from "./caching/read-cache-budget.ts";
-export { CACHE_BYTES_MIN, ReadCachePool } from "./caching/read-cache-pool.ts";
+export { ReadCachePool } from "./caching/read-cache-pool.ts";
 export * from "./flushing/shortage.ts";
-export { TableCursor } from "./memtable/table-cursor.ts";
 export * from "./transactions/transaction.ts";
 export * from "./keys/user-key.ts";
-export { type SegmentTarget, TABLE_SEGMENTS_MAX, writeSegments } from "./flushing/write-segments.ts";
 export * from "./errors/watch-errors.ts";
 export { isPlaceIn, LOG_ZONE, logKey, LogRow, placeOfKey } from "./watch/log-format.ts";
 export * from "./watch/paged-watcher.ts";
@@ -82,7 +68,6 @@ export type * from "./types/datasets.ts";
 export * from "./keys/dataset-names.ts";
 export * from "./keys/snapshot-limits.ts";
 export type * from "./types/restoring.ts";
-export { CallMeter, type EndedCall } from "./metering/call-meter.ts";
 export * from "./metering/tally.ts";
 export { lostItemsText } from "./errors/lost-items.ts";
 export { lostItemsOf } from "./damage/user-keys.ts";

@@ -40,27 +40,22 @@ export async function firstPiece(...listing: Parameters<typeof listLevel>): Prom
 }
 
 /** All pieces of a history, up to the moment with the number `last`. */
-export async function listAll(
-  access: BucketAccess,
-  history: History,
-  last: number = Infinity,
-): Promise<readonly Piece[]> {
-  const pieces: Piece[] = [];
-  for (const level of LEVELS)
-    for await (const piece of listLevel(access, history, { level })) {
-      if (piece.to.number > last) break;
-      pieces.push(piece);
-    }
-  return pieces;
+export function listAll(access: BucketAccess, history: History, last?: number): Promise<readonly Piece[]> {
+  return listLevels(access, history, "all", last);
 }
 
 /**
  * A short listing that is enough to restore the moment `last` of an intact history: the bases up to that moment, and of
  * each level only the pieces that are later than those of the level above.
  */
-export async function listTail(
+export function listTail(access: BucketAccess, history: History, last?: number): Promise<readonly Piece[]> {
+  return listLevels(access, history, "tail", last);
+}
+
+async function listLevels(
   access: BucketAccess,
   history: History,
+  reach: "all" | "tail",
   last: number = Infinity,
 ): Promise<readonly Piece[]> {
   const pieces: Piece[] = [];
@@ -69,7 +64,7 @@ export async function listTail(
     for await (const piece of listLevel(access, history, { level, after })) {
       if (piece.to.number > last) break;
       pieces.push(piece);
-      after = piece.to.number;
+      if (reach === "tail") after = piece.to.number;
     }
   return pieces;
 }

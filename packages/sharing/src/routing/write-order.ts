@@ -52,7 +52,7 @@ export class WriteOrder {
    * @param bytesMax - Bytes of writes that may wait, as in the journal's queue.
    * @param obstacle - Describes any known reason why locks are not being granted.
    */
-  constructor(router: Router, bytesMax: number, obstacle: () => string | undefined = () => undefined) {
+  constructor(router: Router, bytesMax: number, obstacle: () => string | undefined) {
     this.#obstacle = obstacle;
     this.#router = router;
     this.#bytesMax = bytesMax;

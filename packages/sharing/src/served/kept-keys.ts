@@ -39,7 +39,7 @@ export class KeptKeys {
   readonly #guarded: Map<string, KeyRange> = new Map();
   #lastReservation = 0n;
 
-  constructor(clock: Clock, slowdown: () => number = () => 1) {
+  constructor(clock: Clock, slowdown: () => number) {
     this.#slowdown = slowdown;
     this.#clock = clock;
   }

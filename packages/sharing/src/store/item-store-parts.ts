@@ -105,8 +105,7 @@ export class ItemStoreParts {
     const { device, fsid, rid } = ports;
     const commitMutex = new Mutex();
     const { failed } = store;
-    const { meter, cut, reportDamage } = completePorts(ports);
-    this.meter = meter;
+    this.meter = ports.meter ?? new CallMeter(ports.clock);
     this.#reservations = new KeyReservations(ports.clock);
     this.journal = new Journal({
       device,
@@ -135,7 +134,7 @@ export class ItemStoreParts {
       device,
       fsid,
       budget: this.budget,
-      onSuspect: reportDamage,
+      onSuspect: (segment) => ports.reportDamage?.(segment),
       isListed: (ref) => ports.manifest().view.has(ref),
     });
     if (ports.onManifest !== undefined) {
@@ -182,7 +181,7 @@ export class ItemStoreParts {
       queueBytesMax: options.queueBytesMax ?? COMMIT_QUEUE_BYTES_MAX,
       checkCommitted: () => ports.checkCommitted(),
       mayRelax: ports.mayRelax,
-      cut,
+      cut: () => ports.cut?.() ?? 0,
       publish: (group) => {
         this.publisher.committed(group);
         for (const { items } of group) this.executor.sleepers.committed(items.operations);
@@ -309,13 +308,4 @@ export class ItemStoreParts {
       check,
     };
   }
-}
-
-/** The optional ports that have a default. */
-function completePorts(ports: StorePorts): Required<Pick<StorePorts, "meter" | "cut" | "reportDamage">> {
-  return {
-    meter: ports.meter ?? new CallMeter(ports.clock),
-    cut: () => ports.cut?.() ?? 0,
-    reportDamage: (segment) => ports.reportDamage?.(segment),
-  };
 }

@@ -13,17 +13,15 @@ export async function deleteRemains(
   signal: AbortSignal,
 ): Promise<void> {
   let [batch, keyBytes] = [[] as { key: Uint8Array }[], 0];
-  async function* pages(): AsyncGenerator<readonly { readonly key: Uint8Array }[]> {
-    for (const range of ranges) yield* store.scanStepwise(range, signal);
-  }
-  for await (const page of pages()) {
-    for (const { key } of page) {
-      batch.push({ key });
-      keyBytes += key.length;
-      if (keyBytes < BATCH_KEY_BYTES) continue;
-      await store.transact(batch, signal);
-      [batch, keyBytes] = [[], 0];
+  for (const range of ranges)
+    for await (const page of store.scanStepwise(range, signal)) {
+      for (const { key } of page) {
+        batch.push({ key });
+        keyBytes += key.length;
+        if (keyBytes < BATCH_KEY_BYTES) continue;
+        await store.transact(batch, signal);
+        [batch, keyBytes] = [[], 0];
+      }
     }
-  }
   await store.transact(batch, signal);
 }
