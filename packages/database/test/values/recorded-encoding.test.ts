@@ -276,7 +276,7 @@ describe.each(["openVolume", "a client"])("a view of %s", (kind) => {
     expect(await owner.transaction((tx) => tx.in(across).getMany(["version"]))).toEqual(["1.10"]);
     expect((await byEvent.next()).value).toMatchObject({ value: "1.10" });
     expect((await byPage.pages()[Symbol.asyncIterator]().next()).value).toMatchObject(entries);
-    await expect(json.as("json").get("version")).rejects.toMatchObject({ cause: REFUSED });
+    await expect(json.as("json").get("version")).rejects.toMatchObject(REFUSED);
   });
 
   test("stores no write in another encoding than was recorded after its opening, and fails no other write", async () => {

@@ -1,5 +1,5 @@
 /* Turns the bytes that a port returns into the keys and values of a program. Each function throws {@link DecodingError}. */
-import { copyBytes, utf8 } from "@holdfast/environment/internal";
+import { copyBytes, hasCode, utf8 } from "@holdfast/environment/internal";
 import {
   type Bytes,
   DecodedWatcher,
@@ -18,6 +18,8 @@ export function decodeValue<T>(codec: Codec<T>, key: Bytes, value: Value): T | u
   try {
     return value && codec.decode(value);
   } catch (cause) {
+    // A handle may learn only now that its dataset has another encoding. Its later calls get the same refusal.
+    if (hasCode(cause, "mistake.encoding")) throw cause;
     throw new DecodingError("value", shownKey(key), { cause });
   }
 }
