@@ -24,7 +24,7 @@ test("the code of an error has a union type", async () => {
 
 test("the code of an error narrows it to its issues and facts", async () => {
   const db = await openHere(":memory:");
-  const validate = (_: unknown) => ({ issues: [{ message: "is no address", path: ["email"] }] });
+  const validate = () => ({ issues: [{ message: "is no address", path: ["email"] }] });
   const validator = { "~standard": { version: 1, vendor: "test", validate } } as const;
   const users = await db.collection("users", { validator });
 
