@@ -33,7 +33,7 @@ test.each([1, 2])(
       for (const number of numbers) model[choice < 3 ? "add" : "delete"](number);
     };
     await change(0, KEYS_COUNT);
-    await db.snapshot("kept");
+    await items.snapshot("kept");
 
     for (let step = 0; step < 25; step += 1) {
       await change(below(3) === 0 ? 0 : below(KEYS_COUNT), 1 + below(2) * below(3000));

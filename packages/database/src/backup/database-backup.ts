@@ -44,9 +44,9 @@ export class DatabaseBackup {
   /** Undefined unless a write must wait until the database knows that it still owns the address of its backup. */
   readonly whenCertain = (): Promise<void> | undefined => this.#sender?.whenCertain();
 
-  /** Learns the state of the backup from a member's server, now and at each change. */
+  /** Learns the state of the backup from a member's server, now and at each change. A volume that is only read has no server. */
   async subscribe(volume: VolumePort, signal: AbortSignal | undefined): Promise<void> {
-    if (this.#site.found.free !== undefined || this.#subscribed.has(volume)) return;
+    if (volume.isReadOnly || this.#site.found.free !== undefined || this.#subscribed.has(volume)) return;
     let isTold = false;
     await volume.joined().subscribeToBackup((notice) => ((isTold = true), this.#obey(notice)), signal);
     this.#subscribed.add(volume);

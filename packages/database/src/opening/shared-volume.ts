@@ -194,7 +194,7 @@ export class SharedVolume implements Instruments {
   /** A member that may write takes no call before it knows whether its database has ended. */
   async #followed(volume: VolumePort, signal: AbortSignal): Promise<VolumePort> {
     try {
-      if (this.#need === "writing" && !volume.isReadOnly) await this.backup.subscribe(volume, signal);
+      if (this.#need === "writing") await this.backup.subscribe(volume, signal);
       return volume;
     } catch (error) {
       // The first error is the cause.
